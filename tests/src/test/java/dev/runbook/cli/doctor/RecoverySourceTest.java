@@ -208,8 +208,9 @@ class RecoverySourceTest {
 
         assertThat(printedBy(runbook("plan", "restore", "snapshot=" + snapshot)))
                 .contains("newer data exists", "etcd2:" + DATA + ".bak");
-        assertThat(printedBy(runbook("plan", "salvage", "to=" + directory.resolve("salvaged.db"))))
-                .contains("newer data exists", "etcd2:" + DATA + ".bak");
+        assertThat(printedBy(runbook("plan", "salvage", "to=" + directory.resolve("salvaged.db"))
+                        .expect(ExitCode.PREFLIGHT)))
+                .contains("[newer-data-exists]", "etcd2:" + DATA + ".bak");
         operator.paste(operator.expectCause("quorum is lost.*").listScripts().getFirst());
         assertThat(countKeys()).isEqualTo(30);
     }

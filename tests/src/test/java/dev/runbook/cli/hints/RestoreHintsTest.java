@@ -208,7 +208,8 @@ class RestoreHintsTest extends ClusterHintsTestBase {
         runOn("etcd1", "rm -r /var/lib/etcd/default.runbook-*");
         runOn("etcd2", "rm -r /var/lib/etcd/default.runbook-*");
 
-        assertThat(shell.runRejected(revert, "too-few-copies").toString()).contains("`-e survivor=etcd3`");
+        assertThat(shell.runRejected(revert, "too-few-copies").toString())
+                .contains("runbook revert ", "-e survivor=etcd3");
         shell.run(revert + " -e survivor=etcd3");
 
         assertThat(cluster.getValue("later")).contains("yes");

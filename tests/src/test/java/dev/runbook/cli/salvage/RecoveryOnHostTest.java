@@ -173,6 +173,110 @@ class RecoveryOnHostTest {
     }
 
     @Test
+    void doesNotTakeFailedReadForEndOfLog() throws IOException {
+        start(DebianSuite.TRIXIE);
+        var shell = new OperatorShell(directory);
+        members.awaitHealthy();
+        var nodes = members.fleet().nodes();
+        run(survivor, CTL + "put other old");
+        run(nodes.getLast(), "until " + CTL + "get other --consistency=s | grep -q old; do sleep 0.1; done; " + KILL);
+        acknowledged.add("acknowledged-0");
+        run(
+                survivor,
+                "until head -c 300000 /dev/zero | tr '\\0' x | " + CTL + "put filler; do sleep 0.2; done; " + CTL
+                        + "put acknowledged-0 right; " + KILL);
+        run(nodes.get(1), KILL + "; rm -r " + DATA + "/member");
+        // The only log with the last write has a bad block, at which dd fails as it does after an I/O error.
+        run(survivor, """
+            mv /usr/bin/dd /root/dd
+            cat >/usr/bin/dd <<'END'
+            #!/bin/sh
+            case $1$3 in *.walskip=*) ;; *) exec /root/dd "$@" ;; esac
+            good=$((48 - ${3#skip=}))
+            [ "$good" -lt "${4#count=}" ] || exec /root/dd "$@"
+            [ "$good" -le 0 ] || /root/dd "$1" "$2" "$3" count=$good status=none
+            [ ! -e /root/fails-once ] || mv /root/dd /usr/bin/dd
+            echo 'dd: Input/output error' >&2
+            exit 1
+            END
+            chmod +x /usr/bin/dd
+            """);
+        try {
+            var refused = program.run(recovery()).expect(ExitCode.PREFLIGHT);
+            System.out.println(refused);
+            assertThat(refused.stderr())
+                    .contains("[data-unreadable]", "etcd1: cannot read " + DATA, "at byte 196608", "Input/output error")
+                    .contains("-e survivor=etcd1", "-e survivor=etcd3");
+            for (var host : List.of("etcd1", "etcd3")) {
+                var salvage = members.applyArguments(
+                        CliRunner.shippedRunbook("salvage.yml"),
+                        LoginAccount.ROOT,
+                        "to=" + directory.resolve(host + ".db"));
+                shell.follow(program.run(salvage).expect(ExitCode.PREFLIGHT), "survivor=" + host);
+                assertThat(shell.run("runbook snapshot ls " + host + ".db").stdout())
+                        .contains("other");
+            }
+
+            // A read that succeeds at the second attempt needs no decision.
+            run(survivor, "touch /root/fails-once");
+            program.run(recovery()).expect(ExitCode.DONE);
+        } finally {
+            run(survivor, "rm -f /root/fails-once; [ ! -e /root/dd ] || mv /root/dd /usr/bin/dd");
+        }
+        assertRecovered();
+    }
+
+    @Test
+    void dropsNewerCopyOrDeletedDatabaseOnlyIfOperatorSaysSo() throws IOException {
+        start(DebianSuite.TRIXIE);
+        var shell = new OperatorShell(directory);
+        members.awaitHealthy();
+        run(survivor, CTL + "put other old; systemctl stop etcd; cp -a " + DATA + " /root/older; systemctl start etcd");
+        loseQuorum();
+        run(survivor, "mv " + DATA + " " + DATA + ".bak; mv /root/older " + DATA);
+
+        var refused =
+                program.run(recovery("-e", "allow=database-deleted,clock-skew")).expect(ExitCode.PREFLIGHT);
+        System.out.println(refused);
+        assertThat(refused.stderr()).contains("[newer-data-exists]", "etcd1:" + DATA + ".bak", "-e survivor=etcd1 ");
+        var recovered = shell.follow(refused, "survivor=etcd1:")
+                .stdout()
+                .replaceFirst("(?s).*Done\\. Run (\\S+) succeeded.*", "$1");
+        assertRecovered();
+        run(survivor, "rm -r " + DATA + ".bak");
+
+        var restart = Files.writeString(directory.resolve("restart.yml"), """
+            hosts: etcd
+            inputs:
+              allow: {type: list, default: []}
+            steps:
+              - preflight: {allow: '{{ inputs.allow }}'}
+              - restart-etcd:
+            """);
+        var arguments = members.applyArguments(restart, LoginAccount.ROOT, "allow=cannot-restart");
+        var delete = "rm " + DATA + "/member/snap/db";
+        run(members.fleet().nodes().getLast(), delete);
+        refused = program.run(arguments).expect(ExitCode.PREFLIGHT);
+        System.out.println(refused);
+        assertThat(refused.stderr()).contains("[database-deleted]", "allow=cannot-restart,database-deleted");
+        for (var command : OperatorShell.findCommand(refused, "remove-member").split(" && ", -1)) {
+            shell.run(command);
+        }
+        assertRecovered();
+
+        members.fleet().nodes().forEach(node -> run(node, delete));
+        refused = program.run(members.argumentsForRun("revert", recovered, "-e", "survivor=etcd1"))
+                .expect(ExitCode.PREFLIGHT);
+        System.out.println(refused);
+        assertThat(refused.stderr()).contains("[database-deleted]");
+        program.run(members.argumentsForRun(
+                        "revert", recovered, "-e", "survivor=etcd1", "-e", "allow=database-deleted"))
+                .expect(ExitCode.DONE);
+        acknowledged.clear();
+        assertRecovered();
+    }
+
+    @Test
     void changesNothingIfDiskIsFullOrPlanIsNotConfirmed() throws IOException {
         checkFullDiskAndUnconfirmedPlan(DebianSuite.TRIXIE);
     }
@@ -273,10 +377,16 @@ class RecoveryOnHostTest {
     }
 
     @Test
-    void letsAnotherControllerFinishRecovery() {
+    void letsAnotherControllerFinishRecovery() throws IOException {
         start(DebianSuite.TRIXIE);
         loseQuorum();
-        var complete = program.run(recovery("--json")).expect(ExitCode.DONE);
+
+        // The end of the first run is not the end of the recovery.
+        var resumed =
+                program.run(members.argumentsForRun("resume", crashAfter(5))).expect(ExitCode.STUCK);
+        assertThat(resumed.stderr()).contains("[command-unfinished]");
+        var complete = new OperatorShell(directory).follow(resumed, "restore-lost-quorum");
+        assertRecovered();
 
         checkTakeover(findPoint(CrashPoint.parseAll(complete.stdout()), point -> point.step() == 3));
     }
@@ -325,9 +435,28 @@ class RecoveryOnHostTest {
         shell.run(hint);
         shell.run("test -s after-*.db");
         others.forEach(TestClusterNode::start);
-        program.run(members.applyArguments(
-                        CliRunner.shippedRunbook("rejoin.yml"), LoginAccount.ROOT, "member=etcd2,etcd3"))
+        var rejoin = program.start(members.applyArguments(
+                CliRunner.shippedRunbook("rejoin.yml"), LoginAccount.ROOT, "member=etcd2,etcd3"));
+        rejoin.awaitLine(CliRunner.TIMEOUT, "] Start the member").signal("KILL").awaitResult(CliRunner.TIMEOUT);
+        String interrupted;
+        try (var runs = Files.list(directory.resolve("state/runs"))) {
+            interrupted = runs.map(run -> run.getFileName().toString())
+                    .max(String::compareTo)
+                    .orElseThrow();
+        }
+
+        // Only the hosts can tell another controller that a second member has to join.
+        var other = new CliRunner(directory.resolve("other"));
+        var resumed = other.runTrustingStoredPlan(
+                        members.argumentsForRun("resume", interrupted, "--from-node", "etcd2", "--take-over"))
                 .expect(ExitCode.DONE);
+        System.out.println(resumed);
+
+        assertThat(resumed.stdout()).contains("Joining etcd3");
+        assertThat(other.run(members.argumentsForRun("resume", interrupted))
+                        .expect(ExitCode.DONE)
+                        .stdout())
+                .doesNotContain("Joining");
         assertRecovered();
     }
 

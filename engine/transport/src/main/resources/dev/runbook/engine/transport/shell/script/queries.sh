@@ -175,15 +175,18 @@ rb_read_text() { # path bytes
 # Prints blocks of a file. The output is compressed if gzip is installed, because the data is mostly text or zeros. The
 # first byte indicates whether the output is compressed.
 rb_read_blocks() {
-    local path="$1" first="$2" count="$3"
+    local path="$1" first="$2" count="$3" failure
     [ -e "$path" ] || rb_exit_not_found
     [ -f "$path" ] || rb_refuse "$path is not a regular file"
+    set -- dd if="$path" bs=4096 skip="$first" count="$count" iflag=fullblock status=none
     if rb_has_command gzip; then
         printf z
-        dd if="$path" bs=4096 skip="$first" count="$count" 2>/dev/null | gzip -1 -c
+        # A pipeline has only the status of its last command, and a failed read must not look like the end of the file.
+        { failure=$({ { "$@" || echo failed >&8; } | gzip -1 -c >&9; } 8>&1); } 9>&1
+        [ -z "$failure" ]
     else
         printf p
-        dd if="$path" bs=4096 skip="$first" count="$count" 2>/dev/null
+        "$@"
     fi
 }
 

@@ -9,16 +9,19 @@ import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepType;
 import dev.runbook.engine.runtime.plan.PlanRule;
 import dev.runbook.etcd.cluster.components.RestartReadiness;
+import dev.runbook.etcd.cluster.datadir.RecoverySource;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.ControlPlaneService;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.StartupPrerequisite;
+import dev.runbook.etcd.cluster.model.AcceptedProblem;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.model.StartupRequirement;
 import dev.runbook.etcd.cluster.model.StartupRequirement.RequiredConnection;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
+import dev.runbook.etcd.cluster.planning.SuggestedCommands;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -38,6 +41,11 @@ public final class RestartReadinessRule implements PlanRule {
         Map<String, String> flags();
     }
 
+    /** The parameters of a step that runs without a {@code preflight} step, and accepts problems itself. */
+    public interface AcceptsProblems {
+        List<String> allow();
+    }
+
     @Override
     public StepPlan adjustActions(
             StepType<?> type, Record parameters, StepPlan.PlannedActions planned, StepContext general) {
@@ -55,8 +63,12 @@ public final class RestartReadinessRule implements PlanRule {
                 parameters instanceof SetsEtcdFlags setter ? setter.flags().keySet() : Set.of();
         var step = new StepOnHost(context, type instanceof ControlPlaneStep, flags, planned.actions());
         // Accepting the risk of a failed start must not also accept the loss of the data.
-        Optional<Problem> deleted = step.checkDeletedDatabase();
-        if (deleted.isPresent()) {
+        boolean acceptsLoss =
+                general.isStateFlagSetByEarlierStep(new AcceptedProblem(RecoverySource.DELETED_DATABASE_CODE))
+                        || (parameters instanceof AcceptsProblems own
+                                && own.allow().contains(RecoverySource.DELETED_DATABASE_CODE));
+        Optional<Problem> deleted = step.checkDeletedDatabase(parameters instanceof AcceptsProblems);
+        if (deleted.isPresent() && !acceptsLoss) {
             return StepPlan.PlanningFailure.createFailure(deleted.get());
         }
         Set<Problem> problems = new LinkedHashSet<>();
@@ -66,6 +78,7 @@ public final class RestartReadinessRule implements PlanRule {
                 problems.addAll(step.findFaultsOfConnections(service));
             }
         }
+        deleted.map(Problem::asWarning).ifPresent(problems::add);
         List<Action> actions = planned.actions().stream().map(step::keepRepair).toList();
         if (problems.isEmpty()) {
             return planned.withActions(actions);
@@ -107,8 +120,8 @@ public final class RestartReadinessRule implements PlanRule {
             return (wasStopped || disruption.interrupts()) && disruption.after().mayBeServing();
         }
 
-        /** Returns an error if a member that runs on a deleted database would start again without new data. */
-        Optional<Problem> checkDeletedDatabase() {
+        /** Returns an error if a member that runs on a deleted database would start again, or lose the only copy. */
+        Optional<Problem> checkDeletedDatabase(boolean hasOwnAllow) {
             HostFacts host = context.facts();
             if (!host.isRunningWithoutDatabase()
                     || context.isStateFlagSetByEarlierStep(ControlPlaneFlag.NEW_DATA)
@@ -122,18 +135,41 @@ public final class RestartReadinessRule implements PlanRule {
                     ServiceState.of(ServiceState.Status.SERVING),
                     context.predictedHostState(),
                     actions);
-            if (!disruption.restartsService() && !starts(ControlPlaneService.ETCD)) {
+            List<HostFacts> hosts = List.copyOf(context.cluster().hosts().values());
+            var status = host.memberStatus().orElseThrow();
+            boolean hasMajority = RecoverySource.hasMajorityWithDatabase(hosts, status);
+            List<HostFacts> side = hosts.stream()
+                    .filter(other -> RecoverySource.ofMember(other)
+                            .filter(data -> data.clusterId().equals(status.clusterId()))
+                            .isPresent())
+                    .toList();
+            boolean isOnlyCopy = !hasMajority && !RecoverySource.hasMemberFilesAt(side, status.revision());
+            boolean restarts = disruption.restartsService() || starts(ControlPlaneService.ETCD);
+            if (!restarts && !(disruption.interrupts() && isOnlyCopy)) {
                 return Optional.empty();
             }
+            String code = RecoverySource.DELETED_DATABASE_CODE;
+            String repair = hasMajority
+                    ? "to copy the data from the other members, run `"
+                            + SuggestedCommands.buildApplyCommand(
+                                    context.cluster(), "remove-member", List.of("member=" + host.host()))
+                            + " && "
+                            + SuggestedCommands.buildApplyCommand(
+                                    context.cluster(), "rejoin", List.of("member=" + host.host()))
+                            + "`"
+                    : "do not stop that member. "
+                            + SuggestedCommand.of("doctor").withInventory().inBackticks()
+                            + " shows how to keep its data";
+            String acceptance = hasOwnAllow || context.isStateFlagSetByEarlierStep(ControlPlaneFlag.CHECKED)
+                    ? "run " + SuggestedCommand.repeatWith("allow=" + code).inBackticks()
+                    : "begin with the step `preflight: {allow: [" + code + "]}`";
             return Optional.of(Problem.onHost(
                     host.host(),
-                    RestartReadiness.CODE,
-                    "etcd would restart without its data, because "
-                            + host.member().orElseThrow().data().path()
+                    code,
+                    (restarts ? "etcd would restart without its data" : "stopping etcd would destroy its data")
+                            + ", because " + host.member().orElseThrow().data().path()
                             + " contains no database. The file was deleted, or --data-dir was changed",
-                    "do not stop that member. "
-                            + SuggestedCommand.of("doctor").withInventory().inBackticks()
-                            + " shows how to keep its data"));
+                    repair + ". To discard the data of this member, " + acceptance));
         }
 
         List<Problem> findOwnFaults(ControlPlaneService service) {

@@ -114,10 +114,25 @@ public sealed interface MemberDataOnDisk {
         }
     }
 
+    /**
+     * Data from which no member can start.
+     *
+     * @param log the end of the write-ahead log, if only the database is missing or corrupt
+     */
     @StoredName("disk.unrecoverable")
-    record UnrecoverableData(String folder, String reason) implements MemberDataOnDisk {}
+    record UnrecoverableData(String folder, String reason, Optional<DataFingerprint.LogPosition> log)
+            implements MemberDataOnDisk {}
 
-    /** Data that may be intact, but was not read because the connection to the host failed. */
+    /**
+     * Data that may be intact and recent, but was not read completely, because a read or the connection failed.
+     *
+     * @param readablePart the data up to the first failed read of the log. Only the operator may choose it.
+     */
     @StoredName("disk.unread")
-    record UnreadData(String folder, String reason) implements MemberDataOnDisk {}
+    record UnreadData(String folder, String reason, Optional<RecoverableData> readablePart)
+            implements MemberDataOnDisk {
+        public UnreadData(String folder, String reason) {
+            this(folder, reason, Optional.empty());
+        }
+    }
 }

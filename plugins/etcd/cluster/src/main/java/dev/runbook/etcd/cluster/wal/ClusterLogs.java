@@ -37,6 +37,8 @@ public final class ClusterLogs {
     private final ClusterArchive archive;
     private final ArchiveReader archiveReader;
 
+    private final Map<String, RemoteWal> readers = new LinkedHashMap<>();
+
     /** Finds the logs, without downloading them yet. */
     public ClusterLogs(NodeSet fleet, ClusterFacts cluster) {
         this.fleet = fleet;
@@ -82,6 +84,9 @@ public final class ClusterLogs {
 
     private void addLog(HostFacts host, String directory, Optional<String> copy) throws NodeUnreachableException {
         var wal = new RemoteWal(fleet.node(host.host()), directory);
+        if (copy.isEmpty()) {
+            readers.put(host.host() + ":" + directory, wal);
+        }
         var reach = wal.readReach();
         if (reach.isPresent()) {
             // The log of an obsolete member is treated like a retained log, even while that member runs.
@@ -113,6 +118,14 @@ public final class ClusterLogs {
     /** Describes what could not be read so far. */
     public List<String> failures() {
         return Stream.concat(failures.stream(), archiveReader.failures().stream())
+                .toList();
+    }
+
+    /** Returns the locations of the members' logs in which a read has failed so far. */
+    public List<String> listUnreadLogs() {
+        return readers.entrySet().stream()
+                .filter(log -> log.getValue().hasFailedRead())
+                .map(Map.Entry::getKey)
                 .toList();
     }
 

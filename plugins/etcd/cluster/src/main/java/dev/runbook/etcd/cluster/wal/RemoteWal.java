@@ -37,6 +37,7 @@ public final class RemoteWal implements MemberLog.Reader {
     private final Map<String, WriteAheadLog.Segment> downloaded = new HashMap<>();
 
     private final Function<String, Optional<Path>> copies;
+    private boolean hasFailedRead;
 
     public RemoteWal(Node node, String directory) {
         this(node, directory, _ -> Optional.empty());
@@ -101,9 +102,21 @@ public final class RemoteWal implements MemberLog.Reader {
                 log = read(needed);
             }
             return log;
-        } catch (NodeUnreachableException e) {
+        } catch (NodeUnreachableException | IOException e) {
+            hasFailedRead = true;
             throw new IOException(e.getMessage(), e);
         }
+    }
+
+    /** Returns whether a read has failed, so that the log may have more entries than are known. */
+    boolean hasFailedRead() {
+        return hasFailedRead;
+    }
+
+    private HostQueryResult query(HostQuery query) throws NodeUnreachableException {
+        var result = host.queryUncached(query);
+        hasFailedRead |= result instanceof HostQueryResult.QueryFailure;
+        return result;
     }
 
     private WriteAheadLog read(List<String> names) throws IOException, NodeUnreachableException {
@@ -134,8 +147,7 @@ public final class RemoteWal implements MemberLog.Reader {
     }
 
     private List<String> listSegments() throws NodeUnreachableException {
-        return host.queryUncached(new HostQuery.DirectoryListingQuery(directory))
-                        instanceof HostQueryResult.NameList(var names)
+        return query(new HostQuery.DirectoryListingQuery(directory)) instanceof HostQueryResult.NameList(var names)
                 ? names.stream()
                         .filter(MemberDataFactCollector.SEGMENT.asMatchPredicate())
                         .toList()
@@ -143,7 +155,7 @@ public final class RemoteWal implements MemberLog.Reader {
     }
 
     private Optional<byte[]> readHead(String name) throws NodeUnreachableException {
-        return host.queryUncached(new HostQuery.FileBlocksQuery(directory + "/" + name, 0, HEAD_BLOCKS))
+        return query(new HostQuery.FileBlocksQuery(directory + "/" + name, 0, HEAD_BLOCKS))
                         instanceof HostQueryResult.BinaryContent content
                 ? Optional.of(content.toByteArray())
                 : Optional.empty();

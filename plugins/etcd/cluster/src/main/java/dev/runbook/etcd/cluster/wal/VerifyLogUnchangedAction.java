@@ -15,6 +15,7 @@ import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
 import dev.runbook.etcd.cluster.facts.gather.RemoteWalTail;
 import dev.runbook.etcd.core.bbolt.CorruptPageException;
 import dev.runbook.etcd.core.wal.WalTailReader;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -55,18 +56,18 @@ public record VerifyLogUnchangedAction(String directory, String segment, long te
         var node = TunnelledMemberConnector.of(context.host()).node();
         WalTailReader.WalEndPosition end;
         try {
-            var names = node.query(List.of(new HostQuery.DirectoryListingQuery(directory)), deadline())
-                                    .getFirst()
-                            instanceof HostQueryResult.NameList(var found)
-                    ? found
-                    : List.<String>of();
+            if (!(node.query(List.of(new HostQuery.DirectoryListingQuery(directory)), deadline())
+                            .getFirst()
+                    instanceof HostQueryResult.NameList(var names))) {
+                throw new IOException("cannot list the directory");
+            }
             var later = names.stream()
                     .filter(name -> name.endsWith(".wal") && name.compareTo(segment) > 0)
                     .sorted();
             end = new RemoteWalTail(node)
                     .read(directory, Stream.concat(Stream.of(segment), later).toList())
                     .getLogEnd();
-        } catch (NodeUnreachableException | CorruptPageException e) {
+        } catch (NodeUnreachableException | IOException | CorruptPageException e) {
             return ActionResultParser.createFailedResult(
                     "cannot read the write-ahead log in " + directory + ": " + e.getMessage(), watch);
         }

@@ -286,7 +286,11 @@ class AvailabilityTest {
                         expectSingleProblem(leaderless, RESTART_UNIT),
                         expectSingleProblem(pod, PATCH_ETCD),
                         expectSingleProblem(unit, RESTART_UNIT)))
-                .allMatch(problem -> problem.summary().startsWith("etcd would restart without its data"));
+                .allMatch(problem -> problem.code().equals("database-deleted"));
+        assertThat(expectSingleProblem(pod, "- stop-apiserver:\n- stop-etcd:\n- start-etcd:\n- start-apiserver:")
+                        .summary())
+                .startsWith("stopping etcd would destroy its data");
+        plan(pod, "- preflight: {allow: [database-deleted]}\n- restart-etcd:");
         plan(pod, PATCH_API);
         assertThat(List.of("etcd1", "etcd3"))
                 .allMatch(intact -> LeastDisruptiveHostSelector.computeHostPriority(unit.of(intact))

@@ -13,6 +13,7 @@ import dev.runbook.api.step.FactRequest;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.engine.language.RunbookLoadResult;
+import dev.runbook.etcd.cluster.availability.RestartReadinessRule;
 import dev.runbook.etcd.cluster.components.ApiServerAddress;
 import dev.runbook.etcd.cluster.components.ClusterRecords;
 import dev.runbook.etcd.cluster.components.EtcdServersFlag;
@@ -65,7 +66,8 @@ public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Pa
             @Default("0s")
             Duration waitFor,
 
-            @Doc("Problem codes to accept.") List<String> allow) {
+            @Doc("Problem codes to accept.") List<String> allow)
+            implements RestartReadinessRule.AcceptsProblems {
         public Parameters {
             survivor = survivor.filter(host -> !host.isEmpty());
         }

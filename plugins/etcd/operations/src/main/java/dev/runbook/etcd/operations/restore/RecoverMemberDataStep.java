@@ -38,6 +38,7 @@ import dev.runbook.etcd.cluster.planning.SuggestedCommands;
 import dev.runbook.etcd.cluster.snapshot.SnapshotFileChecks;
 import dev.runbook.etcd.cluster.snapshot.SnapshotReader;
 import dev.runbook.etcd.cluster.wal.VerifyLogUnchangedAction;
+import dev.runbook.etcd.core.copies.DataFingerprint;
 import dev.runbook.etcd.core.wal.BumpRecordRemoval;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,6 +58,9 @@ import java.util.stream.Stream;
 
 /** Creates a snapshot from member data on disk, after a loss of quorum or from copies of data directories. */
 public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberDataStep.Parameters> {
+    private static final String NEWER = "newer-data-exists";
+    private static final String UNREADABLE = "data-unreadable";
+
     /** Matches a host, a data directory and an optional WAL directory. */
     private static final Pattern DATA_LOCATION = Pattern.compile("^([^:/]+):(/.+?)(?::(/.+))?$");
 
@@ -154,6 +158,9 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
     public StepPlan plan(Parameters parameters, ControlPlaneContext context) {
         var survivors = RankedDataDirectories.rankDataDirectories(parameters, context);
         var problems = survivors.findProblems(parameters);
+        if (problems.isEmpty()) {
+            problems = survivors.findAvoidableLoss(parameters, context).stream().toList();
+        }
         return problems.isEmpty()
                 ? new RecoveryPlanner(parameters, context, survivors).plan()
                 : new StepPlan.PlanningFailure(problems);
@@ -221,11 +228,11 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
             if (best.etcd().isEmpty()) {
                 warnings.add(createWalNotAppliedWarning());
             }
-            var known = parameters.copiesOnly()
-                    ? survivors.ranked().stream()
-                            .map(CandidateDataDirectory::toSource)
-                            .toList()
-                    : RecoverySource.listDirectories(context.cluster());
+            survivors
+                    .describeUnreadData()
+                    .ifPresent(unread -> warnings.add(Problem.onCommandLine(
+                                    UNREADABLE, unread, "keep that disk until you have checked the recovered data")
+                            .asWarning()));
             var abandonedRun = RecoverySource.checkForAbandonedRun(context.cluster());
             if (abandonedRun.isPresent() && best.ownData()) {
                 warnings.add(abandonedRun.get());
@@ -233,7 +240,7 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
                 RecoverySource.checkIsNewest(
                                 best.toSource(),
                                 "the selected data on " + best.name(),
-                                known,
+                                survivors.listKnownDirectories(parameters, context),
                                 context.cluster(),
                                 "to use that data, pass ")
                         .ifPresent(warnings::add);
@@ -315,10 +322,10 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
                             compacts
                                     ? addBumpRecordRemoval(best.data())
                                     : best.data().files(),
-                            timeout),
-                    new VerifyLogUnchangedAction(best.data()),
-                    member,
-                    new AwaitTemporaryMembers(scratch, List.of(MEMBER_NAME), timeout)));
+                            timeout)));
+            actions.addAll(planLogCheck());
+            actions.add(member);
+            actions.add(new AwaitTemporaryMembers(scratch, List.of(MEMBER_NAME), timeout));
             var report = context.run().artifacts().resolve("examination.json");
             if (staysOnHost()) {
                 actions.add(new FileAction.CreateDirectory(directory, PathAttributes.PRIVATE_DIRECTORY));
@@ -409,7 +416,9 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
                 return Optional.of("the API servers encrypt objects");
             }
             // The member would skip an entry that is appended to such a log.
-            if (best.data().damaged() || best.data().applied() > best.data().index()) {
+            if (best.isPartial()
+                    || best.data().damaged()
+                    || best.data().applied() > best.data().index()) {
                 return Optional.of("the write-ahead log is incomplete");
             }
             return EtcdctlLocator.find(context.facts()).isEmpty()
@@ -417,10 +426,7 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
                     : Optional.empty();
         }
 
-        /**
-         * Lists the options in case etcd cannot start with the selected data. Other data is tried only if it has at
-         * least the writes of the best database, because copying that database would otherwise lose less.
-         */
+        /** Lists the options in case etcd cannot start with the selected data. Only data that loses no write is tried. */
         private SaveTemporaryMemberData.Fallback planFallback() {
             var candidates =
                     survivors.filterCandidateDataDirectories(parameters).toList();
@@ -429,12 +435,12 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
             var others = candidates.stream()
                     .filter(other -> !other.equals(best) && other.etcd().isPresent())
                     .collect(Collectors.partitioningBy(other ->
-                            other.data().fingerprint().reaches(database.data().describeDatabase())));
+                            other.data().fingerprint().reaches(best.data().fingerprint())));
             var advice = new ArrayList<>(formatDatabaseOnlyAdvice(database));
             others.getOrDefault(false, List.of())
                     .forEach(other -> advice.add("The data on " + other.name() + " was not tried, because it lacks "
-                            + formatLostEntries(other) + " of the raft entries. To use it anyway, repeat your command"
-                            + " with -e survivor=" + other.name() + "."));
+                            + formatLostEntries(other) + " of the raft entries. To use it anyway, run "
+                            + formatChoice(other.name()) + "."));
             return new SaveTemporaryMemberData.Fallback(
                     others.getOrDefault(true, List.of()).stream()
                             .map(CandidateDataDirectory::name)
@@ -476,12 +482,18 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
 
         private List<Action> planDatabaseCopy() {
             var copy = scratch.path() + "/database.db";
-            return List.of(
+            var actions = new ArrayList<>(List.<Action>of(
                     createTemporaryDirectoryAction(0, 0),
-                    new CopyDatabase(scratch, copy, best.data().files(), timeout),
-                    new VerifyLogUnchangedAction(best.data()),
-                    new TransferAction.FetchFile(copy, target, timeout),
-                    new RemoveTemporaryDirectory(scratch));
+                    new CopyDatabase(scratch, copy, best.data().files(), timeout)));
+            actions.addAll(planLogCheck());
+            actions.add(new TransferAction.FetchFile(copy, target, timeout));
+            actions.add(new RemoveTemporaryDirectory(scratch));
+            return actions;
+        }
+
+        /** The end of an unreadable log cannot be checked. */
+        private List<Action> planLogCheck() {
+            return best.isPartial() ? List.of() : List.of(new VerifyLogUnchangedAction(best.data()));
         }
 
         private CreateTemporaryDirectory createTemporaryDirectoryAction(long extraBytes, long memory) {
@@ -557,13 +569,20 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
     /** Why some data on a host is not a candidate. */
     private record Exclusion(String host, String reason) {}
 
+    private static String formatChoice(String survivor) {
+        return SuggestedCommand.repeatWith("survivor=" + survivor).inBackticks();
+    }
+
     /**
      * The surviving member data, ranked as in a Raft election: first by the term of the last log entry, then by log
      * length. The best log has every entry that reached a majority, provided that any survivor has the entry. A
      * member's current term is ignored, because a member that was isolated for a long time has the highest term.
      */
     private record RankedDataDirectories(
-            List<CandidateDataDirectory> ranked, List<Exclusion> exclusions, Optional<String> leader) {
+            List<CandidateDataDirectory> ranked,
+            List<Exclusion> exclusions,
+            List<String> unread,
+            Optional<String> leader) {
         private static final Comparator<CandidateDataDirectory> BY_LOG =
                 Comparator.<CandidateDataDirectory>comparingLong(
                                 survivor -> survivor.data().term())
@@ -574,6 +593,7 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
         static RankedDataDirectories rankDataDirectories(Parameters parameters, ControlPlaneContext context) {
             var found = new ArrayList<CandidateDataDirectory>();
             var exclusions = new ArrayList<Exclusion>();
+            var unread = new ArrayList<String>();
             for (var host : context.stepHosts()) {
                 var facts = context.cluster().of(host);
                 var data = facts.surviving().orElse(List.of()).stream()
@@ -586,14 +606,20 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
                                     ? "the configuration of the etcd member cannot be read"
                                     : "no etcd member data found"));
                 }
-                for (var each : data) {
+                for (var onDisk : data) {
+                    var each = onDisk;
+                    if (onDisk instanceof MemberDataOnDisk.UnreadData(var directory, var reason, var part)) {
+                        unread.add(host + ": " + reason);
+                        if (part.isPresent() && (isOwnData(facts, directory) || parameters.isCopy(host, directory))) {
+                            each = part.get();
+                        }
+                    }
                     switch (each) {
                         // A pre-flight check has read this data only to compare it with the running cluster.
                         case MemberDataOnDisk.RecoverableData compared
                         when compared.cluster().isPresent() -> {}
                         case MemberDataOnDisk.RecoverableData usable -> {
-                            boolean ownData = facts.member().stream()
-                                    .anyMatch(member -> member.data().path().equals(usable.folder()));
+                            boolean ownData = isOwnData(facts, usable.folder());
                             if (ownData && parameters.copiesOnly()) {
                                 exclusions.add(new Exclusion(
                                         host, usable.folder() + " is the member's current data directory"));
@@ -603,7 +629,10 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
                                     host,
                                     usable,
                                     ownData,
-                                    parameters.databaseOnly() ? Optional.empty() : EtcdServerBinary.find(facts)));
+                                    onDisk instanceof MemberDataOnDisk.UnreadData,
+                                    parameters.databaseOnly() || usable.index() == 0
+                                            ? Optional.empty()
+                                            : EtcdServerBinary.find(facts)));
                         }
                         case MemberDataOnDisk.DataCopy copy -> {
                             // The user decides whether data that no member uses belongs to this cluster.
@@ -615,10 +644,10 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
                                         "the copy in " + copy.folder() + " is used only with -e data=" + location));
                             }
                         }
-                        case MemberDataOnDisk.UnrecoverableData(var directory, var reason) ->
+                        case MemberDataOnDisk.UnrecoverableData(var directory, var reason, var _) ->
                             exclusions.add(
                                     new Exclusion(host, "the data in " + directory + " cannot be used: " + reason));
-                        case MemberDataOnDisk.UnreadData(var directory, var reason) ->
+                        case MemberDataOnDisk.UnreadData(var directory, var reason, var _) ->
                             exclusions.add(
                                     new Exclusion(host, "the data in " + directory + " was not read: " + reason));
                     }
@@ -626,7 +655,8 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
             }
             // Members that started with empty directories may have the highest term.
             var empty = found.stream()
-                    .filter(each -> each.data().fingerprint().hasNeverStoredKey())
+                    .filter(each ->
+                            !each.isPartial() && each.data().fingerprint().hasNeverStoredKey())
                     .toList();
             // A revert may return to an empty cluster, but a recovery that finds only such data needs a backup.
             boolean acceptsEmpty =
@@ -655,7 +685,140 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
                     .memberStatuses()
                     .flatMap(status -> status.leaderId().stream())
                     .findFirst();
-            return new RankedDataDirectories(List.copyOf(found), List.copyOf(exclusions), leader);
+            return new RankedDataDirectories(List.copyOf(found), List.copyOf(exclusions), List.copyOf(unread), leader);
+        }
+
+        private static boolean isOwnData(HostFacts host, String directory) {
+            return host.member().stream()
+                    .anyMatch(member -> member.data().path().equals(directory));
+        }
+
+        List<RecoverySource.Directory> listKnownDirectories(Parameters parameters, ControlPlaneContext context) {
+            return parameters.copiesOnly()
+                    ? ranked.stream().map(CandidateDataDirectory::toSource).toList()
+                    : RecoverySource.listDirectories(context.cluster());
+        }
+
+        Optional<String> describeUnreadData() {
+            return Optional.of("data that may have the latest writes is unreadable. " + String.join("; ", unread))
+                    .filter(_ -> !unread.isEmpty());
+        }
+
+        /** Returns an error if the snapshot may lack writes that a host has, and the operator has not accepted that. */
+        Optional<Problem> findAvoidableLoss(Parameters parameters, ControlPlaneContext context) {
+            var best = selectBestDataDirectory(parameters);
+            return (parameters.survivor().isEmpty()
+                            ? checkChoice(best, parameters, context)
+                            : Optional.<Problem>empty())
+                    .or(() -> checkReplayIsPossible(best, parameters, context));
+        }
+
+        private Optional<Problem> checkChoice(
+                CandidateDataDirectory best, Parameters parameters, ControlPlaneContext context) {
+            var cluster = context.cluster();
+            var unreadable = describeUnreadData();
+            if (unreadable.isPresent()) {
+                return Optional.of(Problem.onCommandLine(
+                        UNREADABLE,
+                        unreadable.get(),
+                        "repair the disk and repeat the command, or choose the data to recover. "
+                                + ranked.stream()
+                                        .map(CandidateDataDirectory::formatOffer)
+                                        .collect(Collectors.joining(". "))));
+            }
+            var accept = ". To recover the data on " + best.name() + " anyway, run " + formatChoice(best.name());
+            var obstacle = RecoverySource.checkForAbandonedRun(cluster).filter(_ -> best.ownData());
+            if (!parameters.copiesOnly()) {
+                for (var host : context.stepHosts()) {
+                    obstacle = obstacle.or(() -> DataDiskChecks.checkMounted(cluster.of(host)));
+                }
+            }
+            if (obstacle.isPresent()) {
+                var found = obstacle.get();
+                var host = found.where() instanceof Problem.ProblemLocation.HostLocation(var name, var _)
+                        ? name + ": "
+                        : "";
+                return Optional.of(Problem.onCommandLine(found.code(), host + found.summary(), found.next() + accept));
+            }
+            // The input database_only accepts the loss of the writes that only a log has.
+            var known = listKnownDirectories(parameters, context).stream()
+                    .filter(other -> !parameters.databaseOnly()
+                            || other.revision() > best.toSource().revision())
+                    .toList();
+            return RecoverySource.findNewerDirectory(best.toSource(), known, cluster)
+                    .map(newer -> Problem.onCommandLine(
+                            NEWER,
+                            newer.host() + ":" + newer.data().folder() + " is at " + newer.describeRevision()
+                                    + ", and has writes that the data on " + best.name() + " lacks, which is at "
+                                    + best.toSource().describeRevision(),
+                            "to recover the data with those writes, run "
+                                    + SuggestedCommand.repeatWith(
+                                                    parameters.copiesOnly()
+                                                            ? new String[] {"survivor=" + newer.name()}
+                                                            : newer.listInputs().toArray(String[]::new))
+                                            .inBackticks()
+                                    + accept))
+                    .or(() -> parameters.copiesOnly() || parameters.databaseOnly()
+                            ? Optional.empty()
+                            : findLongerLog(best, context)
+                                    .map(summary -> Problem.onCommandLine(
+                                            NEWER,
+                                            summary,
+                                            "to replay that log on the database of " + best.name() + ", run "
+                                                    + formatRestoreOfDatabase(best, context, "until=latest")
+                                                    + accept)));
+        }
+
+        /** Describes a log that is ahead of the selected data, although the database next to that log is lost. */
+        private static Optional<String> findLongerLog(CandidateDataDirectory best, ControlPlaneContext context) {
+            var end = new DataFingerprint.LogPosition(
+                    best.data().term(), best.data().index());
+            for (var host : context.stepHosts()) {
+                for (var data : context.cluster().of(host).surviving().orElse(List.of())) {
+                    if (data instanceof MemberDataOnDisk.UnrecoverableData(var directory, var _, var log)
+                            && log.filter(other -> DataFingerprint.LogPosition.ORDER.compare(other, end) > 0)
+                                    .isPresent()) {
+                        return Optional.of(host + ":" + directory + " has no usable database, but its write-ahead log"
+                                + " ends at index " + log.get().index() + ", after the log on " + best.name()
+                                + ", which ends at index " + end.index());
+                    }
+                }
+            }
+            return Optional.empty();
+        }
+
+        private static Optional<Problem> checkReplayIsPossible(
+                CandidateDataDirectory best, Parameters parameters, ControlPlaneContext context) {
+            var content = best.data().fingerprint();
+            if (best.etcd().isPresent()
+                    || parameters.databaseOnly()
+                    || content.highestRevision() == content.revision()) {
+                return Optional.empty();
+            }
+            return Optional.of(Problem.onCommandLine(
+                    "log-not-applied",
+                    best.host()
+                            + " has no etcd binary that could replay the write-ahead log, so the writes after revision "
+                            + content.revision() + " would be lost",
+                    "copy an etcd binary of the cluster's version into the PATH of that host, and repeat the command. Do"
+                            + " not install a package that starts a service. To accept the loss, run "
+                            + (parameters.copiesOnly()
+                                    ? SuggestedCommand.repeatWith("database_only=true")
+                                            .inBackticks()
+                                    : formatRestoreOfDatabase(best, context))));
+        }
+
+        private static String formatRestoreOfDatabase(
+                CandidateDataDirectory source, ControlPlaneContext context, String... options) {
+            var file = "salvaged-" + context.run().id() + ".db";
+            var cluster = context.cluster();
+            var inputs = new ArrayList<>(List.of("to=" + file, "database_only=true"));
+            inputs.addAll(source.toSource().listInputs());
+            return "`" + SuggestedCommands.buildApplyCommand(cluster, "salvage", inputs) + " && "
+                    + SuggestedCommands.buildApplyCommand(
+                                    cluster, "restore", List.of("snapshot=" + file, "allow=no-safety-snapshot"))
+                            .withInputs(options)
+                    + "`";
         }
 
         private String formatExclusions() {
@@ -714,11 +877,13 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
                                 + " copies can be used, so the latest writes may be missing"
                                 + formatExclusions(),
                         "first try to bring back any hosts that are down. To use the data on "
-                                + ranked.getFirst().host() + " anyway, add `-e survivor="
-                                + ranked.getFirst().host() + "`"));
+                                + ranked.getFirst().host() + " anyway, run "
+                                + formatChoice(ranked.getFirst().host())));
             }
             var best = selectBestDataDirectory(parameters);
-            return filterCandidateDataDirectories(parameters).allMatch(best::hasHistoryOf)
+            // The readable part of a log may seem to lack writes of its own history.
+            return (parameters.survivor().isEmpty() && !unread.isEmpty())
+                            || filterCandidateDataDirectories(parameters).allMatch(best::hasHistoryOf)
                     ? List.of()
                     : List.of(Problem.onCommandLine(
                             "data-from-different-clusters",
@@ -729,7 +894,10 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
                                                     + survivor.data().index() + ", "
                                                     + survivor.toSource().describeRevision() + ")")
                                             .collect(Collectors.joining(", ")),
-                            "use -e survivor=HOST to select the host from which to recover the data"));
+                            "choose the data to recover with -e survivor=HOST. "
+                                    + ranked.stream()
+                                            .map(CandidateDataDirectory::formatOffer)
+                                            .collect(Collectors.joining(". "))));
         }
     }
 
@@ -737,10 +905,20 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
      * The etcd member data on one host.
      *
      * @param ownData whether this is the data of the host's own member, as opposed to a copy that the user provided
+     * @param isPartial whether the log may continue after a failed read
      * @param etcd the etcd server that can replay the WAL, or empty if only the database can be copied
      */
     private record CandidateDataDirectory(
-            String host, MemberDataOnDisk.RecoverableData data, boolean ownData, Optional<SnapshotRestoreBinary> etcd) {
+            String host,
+            MemberDataOnDisk.RecoverableData data,
+            boolean ownData,
+            boolean isPartial,
+            Optional<SnapshotRestoreBinary> etcd) {
+        String formatOffer() {
+            return "For " + (isPartial ? "the readable part of " : "") + name() + ", up to index "
+                    + Math.max(data.index(), data.applied()) + ", run " + formatChoice(name());
+        }
+
         /** Returns the index of the last Raft entry that a snapshot of this member's data would contain. */
         long lastRecoverableIndex() {
             return etcd.isPresent() ? data.index() : data.applied();

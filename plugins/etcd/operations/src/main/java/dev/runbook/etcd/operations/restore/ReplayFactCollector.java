@@ -2,6 +2,7 @@ package dev.runbook.etcd.operations.restore;
 
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.ControllerFileAccess;
 import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.engine.formats.text.OutputStyle;
@@ -195,6 +196,17 @@ final class ReplayFactCollector {
             failures.addAll(shipped.get().failures());
         }
         checkSource(window, request.until());
+        if (request.until() instanceof RecoveryTarget.Latest
+                && window.end() == ReplayWindow.End.UNCONFIRMED
+                && !logs.listUnreadLogs().isEmpty()) {
+            problems.add(Problem.onCommandLine(
+                    "data-unreadable",
+                    "the write-ahead log in " + String.join(", ", logs.listUnreadLogs())
+                            + " is unreadable, and may have writes after revision " + window.lastRevision(),
+                    "repair the disk and repeat the command. To accept the loss of such writes, run "
+                            + SuggestedCommand.repeatWith("until=" + window.lastRevision())
+                                    .inBackticks()));
+        }
         backups.recordReplay(files.resolvePath(request.to()).toAbsolutePath(), hostFiles);
         return prepareReplay(snapshot, snapshots.describeOrigin(snapshot), window, index, failures);
     }

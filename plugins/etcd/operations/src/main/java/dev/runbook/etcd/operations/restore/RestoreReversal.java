@@ -10,6 +10,7 @@ import dev.runbook.engine.controller.planning.PlanResult;
 import dev.runbook.engine.controller.revert.RunRepetition;
 import dev.runbook.engine.controller.runs.PreviousRun;
 import dev.runbook.engine.controller.store.RunStore;
+import dev.runbook.engine.language.AllowedProblems;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.RunbookLoadRequest.InputArgument;
 import dev.runbook.engine.language.catalog.Catalog;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -37,6 +39,16 @@ public final class RestoreReversal {
     /** The inputs that control how the snapshot is created from the retained data. */
     private static final Set<String> SALVAGE_INPUTS = Set.of("survivor", "work_dir", "database_only");
 
+    /** The accepted problems that a revert inherits. They describe the hosts, and accept no loss of data. */
+    private static final Set<String> INHERITED_CODES = Set.of(
+            "clock-skew",
+            "certificate-expired",
+            "cannot-restart",
+            "kubelet-down",
+            AllowedProblems.LOGIN_CLOSED,
+            AllowedProblems.SUDO_IO_LOG);
+
+    private static final String SKIP_HASH_INPUT = "skip_hash_check";
     private static final String USUAL_SNAPSHOT_INPUT = "snapshot";
     private static final String DATA_DIR_INPUT = "data_dir";
 
@@ -69,7 +81,9 @@ public final class RestoreReversal {
         if (inputs.isEmpty()) {
             return Optional.empty();
         }
-        var reversal = new RestoreReversal(store, repetition, inputs.get()).withFormerDataDirectory();
+        var reversal = new RestoreReversal(store, repetition, inputs.get())
+                .withFormerDataDirectory()
+                .withoutAcceptedLosses();
         reversal.repetition.requireUnrecordedInputs(reversal.inputs, reversal.findSnapshotInput());
         return Optional.of(reversal);
     }
@@ -91,8 +105,24 @@ public final class RestoreReversal {
                     "the members had different data directories: " + String.join(", ", former),
                     "Set the input " + DATA_DIR_INPUT + " to an empty or absent directory.");
         }
+        return withInput(DATA_DIR_INPUT + "=" + former.getFirst());
+    }
+
+    /** The operator has accepted a loss for the data of the earlier run, and the revert replaces other data. */
+    private RestoreReversal withoutAcceptedLosses() {
+        var recorded = earlier.startEvent().call().inputs();
+        var result = recorded.containsKey(SKIP_HASH_INPUT) ? withInput(SKIP_HASH_INPUT + "=false") : this;
+        var allowed = recorded.get(AllowedProblems.NAME);
+        if (allowed == null) {
+            return result;
+        }
+        var codes = Stream.of(allowed.split("[^a-z0-9-]+")).filter(INHERITED_CODES::contains);
+        return result.withInput(AllowedProblems.NAME + "=" + JsonMapper.shared().writeValueAsString(codes.toList()));
+    }
+
+    private RestoreReversal withInput(String input) {
         var derived = new ArrayList<>(repetition.derivedInputs());
-        derived.add(DATA_DIR_INPUT + "=" + former.getFirst());
+        derived.add(input);
         return new RestoreReversal(
                 store, new RunRepetition(earlier, repetition.given(), derived, repetition.alternative()), inputs);
     }

@@ -61,7 +61,7 @@ rb_describe_files() { # directory
 
 # A written file need not be newer than the marker: the clock can be set back, and a copy can keep its time.
 rb_has_written_file() { # directory marker
-    rb_describe_files "$1" | grep -qvxF -f "$2"
+    { rb_describe_files "$1" || echo unknown; } | grep -qvxF -f "$2"
 }
 
 rb_is_unused_restore() { # directory marker

@@ -78,11 +78,16 @@ rb_copy_member() {
             *.wal) target=$copy/wal ;;
             *) target=$copy/snap ;;
         esac
-        [ ! -e "$file" ] || rb_run_with_timeout "$seconds" cp --reflink=auto -- "$file" "$target/"
-        [ "${file##*/}" != "$segment" ] || break
+        [ -e "$file" ] || continue
+        if [ "${file##*/}" = "$segment" ]; then
+            # The blocks after the end position may be unreadable.
+            rb_run_with_timeout "$seconds" dd if="$file" of="$target/$segment" bs=1M count="$end" iflag=count_bytes,fullblock status=none
+            break
+        fi
+        rb_run_with_timeout "$seconds" cp --reflink=auto -- "$file" "$target/"
     done
-    [ -e "$copy/wal/$segment" ] || rb_fail "$wal_directory/$segment was removed after the plan was created; create a new plan"
-    truncate -s "$end" -- "$copy/wal/$segment"
+    [ "$(stat -c %s -- "$copy/wal/$segment" 2>/dev/null)" = "$end" ] ||
+        rb_fail "$wal_directory/$segment was removed or truncated after the plan was created; create a new plan"
     printf %b "$record" >>"$copy/wal/$segment"
     mv -- "$directory/$name.part" "$directory/$name"
 }

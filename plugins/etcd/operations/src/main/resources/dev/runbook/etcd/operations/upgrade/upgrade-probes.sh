@@ -51,8 +51,13 @@ rb_has_no_v2_requests() { # log
     local request marker output
     request=$(printf '\022(\003PUT\032.{1,2}/[12]|\004(POST|QGET|SYNC)\032|\006DELETE\032)')
     marker=$(printf '^.?\010\005\020.{1,5}\032.\010')
-    output=$(cat -- "$1"/*.wal | LC_ALL=C tr -s '\n\000' '.\n' | LC_ALL=C grep -aoE "$request|$marker" | tail -n 1)
+    output=$({ cat -- "$1"/*.wal || printf '\000UNREADABLE\000'; } |
+        LC_ALL=C tr -s '\n\000' '.\n' | LC_ALL=C grep -aoE "$request|$marker|^UNREADABLE\$" | tail -n 1)
     case $output in
+        UNREADABLE)
+            printf '%s' "cannot read the write-ahead log in $1"
+            return 1
+            ;;
         *PUT* | *POST* | *QGET* | *SYNC* | *DELETE*)
             printf '%s' "the member has saved no raft snapshot since the last v2 API request"
             return 1

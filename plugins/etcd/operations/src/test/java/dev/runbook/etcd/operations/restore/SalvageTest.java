@@ -18,6 +18,7 @@ import dev.runbook.etcd.core.copies.SampledWrite;
 import dev.runbook.etcd.operations.EtcdReportExtension;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -236,6 +237,31 @@ class SalvageTest {
                 .satisfies(warning -> assertThat(warning.next()).contains("-e survivor=etcd2"));
     }
 
+    @Test
+    void requiresSurvivorIfOtherDataMayHaveLaterWrites() throws IOException {
+        var unread = new MemberDataOnDisk.UnreadData(FILES.dataDirectory(), "I/O error", Optional.of(BEHIND));
+        var partial = factsWithoutQuorum(Map.of("etcd1", AHEAD, "etcd2", unread));
+        assertThat(errorCodes(partial, "")).containsExactly("data-unreadable");
+        assertThat(selectedHost(partial, "survivor: etcd1")).isEqualTo("etcd1");
+        assertThat(selectedHost(partial, "survivor: etcd2")).isEqualTo("etcd2");
+
+        var other = FactEdits.copy(AHEAD, Map.of("files", FactEdits.copy(FILES, Map.of("dataDirectory", "/copy"))));
+        var copy = new MemberDataOnDisk.DataCopy(other, Instant.EPOCH, false, Optional.empty());
+        var abandoned = new MemberDataOnDisk.DataCopy(other, Instant.EPOCH, true, Optional.of("r1"));
+        for (var newer : List.of(copy, abandoned, withoutDatabase(91))) {
+            var facts = factsWithoutQuorum(Map.of("etcd1", BEHIND, "etcd2", newer));
+            assertThat(errorCodes(facts, "")).containsExactly("newer-data-exists");
+            assertThat(selectedHost(facts, "survivor: etcd1")).isEqualTo("etcd1");
+        }
+        assertThat(selectedHost(factsWithoutQuorum(Map.of("etcd1", BEHIND, "etcd2", withoutDatabase(90))), ""))
+                .isEqualTo("etcd1");
+    }
+
+    private static MemberDataOnDisk withoutDatabase(long index) {
+        return new MemberDataOnDisk.UnrecoverableData(
+                FILES.dataDirectory(), "no database", Optional.of(new DataFingerprint.LogPosition(4, index)));
+    }
+
     private Plan planRestore(ClusterFacts facts) throws IOException {
         var plans = new SamplePlans(directory, facts);
         return SamplePlans.requirePlan(plans.planBundled("restore-lost-quorum.yml", plans.snapshotInput()));
@@ -301,13 +327,16 @@ class SalvageTest {
     }
 
     @Test
-    void fallsBackOnlyToSurvivorsThatLoseNoMoreThanBestDatabase() throws IOException {
+    void fallsBackOnlyToSurvivorsThatLoseNoWrite() throws IOException {
         var stale = FactEdits.copy(BEHIND, Map.of("index", 20L, "applied", 20L, "revision", Optional.of(10L)));
         var facts = factsWithoutQuorum(Map.of("etcd1", BEHIND, "etcd2", AHEAD, "etcd3", stale));
 
         var fallback = planFallback(facts, "");
 
-        assertThat(fallback.survivors()).containsExactly("etcd1");
+        assertThat(fallback.survivors()).isEmpty();
+        assertThat(planFallback(factsWithoutQuorum(Map.of("etcd1", AHEAD, "etcd2", AHEAD)), "")
+                        .survivors())
+                .containsExactly("etcd2");
         assertThat(String.join("\n", fallback.advice()))
                 .contains(
                         "loses the last 10 raft entries",

@@ -1,6 +1,7 @@
 package dev.runbook.etcd.operations.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.runbook.LocalBinaries;
 import dev.runbook.api.action.Action;
@@ -29,6 +30,7 @@ import dev.runbook.etcd.core.bbolt.SnapshotChecksumResult;
 import dev.runbook.etcd.core.client.LocalEtcd;
 import dev.runbook.etcd.core.snapshot.SnapshotFile;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -271,7 +273,34 @@ class SurvivorFactCollectorTest {
                         .index())
                 .isLessThan(end.index());
         Files.delete(Path.of(files.walDirectory(), files.segment()));
-        assertThat(execute(new VerifyLogUnchangedAction(data))).contains("missing or unreadable");
+        assertThat(execute(new VerifyLogUnchangedAction(data))).contains("cannot read", "the file is missing");
+    }
+
+    @Test
+    void doesNotTakeShortReadForEndOfLog() {
+        var log = new RemoteWalTail(new HostConnection() {
+            @Override
+            public String name() {
+                return "short";
+            }
+
+            @Override
+            public List<HostQueryResult> query(List<HostQuery> queries, Duration deadline)
+                    throws NodeUnreachableException {
+                return queries.getFirst() instanceof HostQuery.FileBlocksQuery
+                        ? List.of(new HostQueryResult.BinaryContent(ByteBuffer.allocate(0)))
+                        : node.query(queries, deadline);
+            }
+
+            @Override
+            public <T> T service(Class<T> type) {
+                return node.service(type);
+            }
+        });
+
+        assertThatThrownBy(() -> log.read(
+                        data.files().walDirectory(), List.of(data.files().segment())))
+                .hasMessageContaining("at byte 0: the read ended before the end of the file");
     }
 
     @Test

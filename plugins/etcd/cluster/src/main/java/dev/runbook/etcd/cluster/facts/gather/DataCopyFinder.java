@@ -25,7 +25,7 @@ import java.util.SequencedMap;
 
 /** Finds the data that earlier runs retained for a member, and copies such as /var/lib/etcd.bak. */
 public record DataCopyFinder(CachingHostQueryClient host, MemberFacts member) {
-    /** The number of copies to read on each host. Reading one transfers up to 64 MB of its write-ahead log. */
+    /** The number of retained directories to read on each host. Reading one transfers up to 64 MB of its write-ahead log. */
     private static final int MAX_COPIES = 3;
 
     private static final String RUN_MARKER = ".runbook-";
@@ -37,8 +37,8 @@ public record DataCopyFinder(CachingHostQueryClient host, MemberFacts member) {
         }
     }
 
-    /** Returns the most recently written copies from which a member could start. */
-    List<MemberDataOnDisk.DataCopy> findCopies() throws NodeUnreachableException {
+    /** Returns the copies from which a member could start, and those that could not be read. */
+    List<MemberDataOnDisk> findCopies() throws NodeUnreachableException {
         var newestFirst = listNewestFirst().stream()
                 .filter(candidate -> findModificationTime(candidate).isPresent())
                 .toList();
@@ -46,17 +46,23 @@ public record DataCopyFinder(CachingHostQueryClient host, MemberFacts member) {
                 .flatMap(candidate -> candidate.run().stream())
                 .findFirst();
         var abandonedRun = lastRun.isPresent() && isAbandoned(lastRun.get()) ? lastRun : Optional.<String>empty();
-        var copies = new ArrayList<MemberDataOnDisk.DataCopy>();
+        var copies = new ArrayList<MemberDataOnDisk>();
+        int retained = 0;
         for (var candidate : newestFirst) {
-            if (copies.size() < MAX_COPIES
-                    && (candidate.run().isPresent() || !isOfSecondEtcd(candidate))
-                    && new MemberDataFactCollector(host, candidate.directory(), findWalDirectory(candidate)).collect()
-                            instanceof MemberDataOnDisk.RecoverableData data) {
+            // The time of a copy that somebody has made says nothing about its data, so all such copies are read.
+            if (candidate.run().isPresent() ? retained >= MAX_COPIES : isOfSecondEtcd(candidate)) {
+                continue;
+            }
+            var found = new MemberDataFactCollector(host, candidate.directory(), findWalDirectory(candidate)).collect();
+            if (found instanceof MemberDataOnDisk.RecoverableData data) {
+                retained += candidate.run().isPresent() ? 1 : 0;
                 copies.add(new MemberDataOnDisk.DataCopy(
                         data,
                         findModificationTime(candidate).orElseThrow(),
                         candidate.run().isPresent(),
                         candidate.run().equals(lastRun) ? abandonedRun : Optional.empty()));
+            } else if (found instanceof MemberDataOnDisk.UnreadData) {
+                copies.add(found);
             }
         }
         return copies;

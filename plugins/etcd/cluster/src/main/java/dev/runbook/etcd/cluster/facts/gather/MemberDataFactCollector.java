@@ -2,6 +2,7 @@ package dev.runbook.etcd.cluster.facts.gather;
 
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.engine.runtime.facts.CachingHostQueryClient;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.facts.ClusterFactRequest;
@@ -15,6 +16,7 @@ import dev.runbook.etcd.core.copies.DataFingerprint;
 import dev.runbook.etcd.core.copies.DatabaseSampler;
 import dev.runbook.etcd.core.copies.SampledWrite;
 import dev.runbook.etcd.core.wal.WalTailReader;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -57,22 +59,45 @@ public final class MemberDataFactCollector {
     }
 
     public MemberDataOnDisk collect() throws NodeUnreachableException {
+        var log = Optional.<DataFingerprint.LogPosition>empty();
         try {
-            return read();
+            var segments = listMatchingNames(walDirectory, SEGMENT);
+            if (segments.isEmpty()) {
+                openDatabase();
+                throw new IncompleteDataException("the WAL directory " + walDirectory + " contains no WAL files");
+            }
+            WalTailReader tail;
+            try {
+                tail = readWalTail(segments);
+            } catch (RemoteWalTail.UnreadableLogException e) {
+                return new MemberDataOnDisk.UnreadData(
+                        directory, String.valueOf(e.getMessage()), readPart(segments, e.readablePart()));
+            }
+            var end = tail.getLogEnd();
+            log = Optional.of(new DataFingerprint.LogPosition(end.term(), end.index()))
+                    .filter(_ -> tail.getLastWriteIndex() > 0);
+            return read(segments, tail);
+        } catch (IOException e) {
+            return new MemberDataOnDisk.UnreadData(directory, String.valueOf(e.getMessage()));
         } catch (IncompleteDataException | CorruptPageException e) {
-            return new MemberDataOnDisk.UnrecoverableData(directory, String.valueOf(e.getMessage()));
+            return new MemberDataOnDisk.UnrecoverableData(directory, String.valueOf(e.getMessage()), log);
         }
     }
 
-    private MemberDataOnDisk read() throws NodeUnreachableException, IncompleteDataException {
-        var path = memberDirectory + "/snap/db";
-        var database = openDatabase(path);
-        long applied = decodeLong(database.readValue("meta", "consistent_index"));
-        var segments = listMatchingNames(walDirectory, SEGMENT);
-        if (segments.isEmpty()) {
-            throw new IncompleteDataException("the WAL directory " + walDirectory + " contains no WAL files");
+    private Optional<MemberDataOnDisk.RecoverableData> readPart(List<String> segments, WalTailReader part)
+            throws NodeUnreachableException, IOException {
+        try {
+            return Optional.of(read(segments, part));
+        } catch (IncompleteDataException | CorruptPageException _) {
+            return Optional.empty();
         }
-        var tail = readWalTail(segments);
+    }
+
+    private MemberDataOnDisk.RecoverableData read(List<String> segments, WalTailReader tail)
+            throws NodeUnreachableException, IncompleteDataException, IOException {
+        var path = memberDirectory + "/snap/db";
+        var database = openDatabase();
+        long applied = decodeLong(database.readValue("meta", "consistent_index"));
         var log = tail.getLogEnd();
         var revision = Optional.<Long>empty();
         var sample = Optional.<List<SampledWrite>>empty();
@@ -127,17 +152,23 @@ public final class MemberDataFactCollector {
                 .max(Long::compare);
     }
 
-    private RemoteBboltFile<NodeUnreachableException> openDatabase(String path)
-            throws NodeUnreachableException, IncompleteDataException {
+    private RemoteBboltFile<NodeUnreachableException> openDatabase()
+            throws NodeUnreachableException, IncompleteDataException, IOException {
+        var path = memberDirectory + "/snap/db";
         var file = new RemoteDatabase(host.node(), path);
-        if (!file.isReadable()) {
-            throw new IncompleteDataException("the database " + path + " is missing, empty or unreadable");
+        if (file.isReadable()) {
+            return file.open();
         }
-        return file.open();
+        if (host.queryUncached(new HostQuery.FileBlocksQuery(path, 0, 1))
+                instanceof HostQueryResult.QueryFailure(var reason)) {
+            throw new IOException("cannot read " + path + ": " + reason);
+        }
+        throw new IncompleteDataException("the database " + path + " is missing, empty or unreadable");
     }
 
     /** Finds the end of the WAL. If the newest segment has no entries yet, the previous segment is read too. */
-    private WalTailReader readWalTail(List<String> segments) throws NodeUnreachableException, IncompleteDataException {
+    private WalTailReader readWalTail(List<String> segments)
+            throws NodeUnreachableException, IncompleteDataException, RemoteWalTail.UnreadableLogException {
         var log = new RemoteWalTail(host.node());
         var tail = log.read(walDirectory, List.of(segments.getLast()));
         if (tail.getLogEnd().index() == 0 && segments.size() > 1) {
@@ -149,8 +180,12 @@ public final class MemberDataFactCollector {
         return tail;
     }
 
-    private List<String> listMatchingNames(String path, Pattern pattern) throws NodeUnreachableException {
-        var names = host.listNames(new HostQuery.DirectoryListingQuery(path));
+    private List<String> listMatchingNames(String path, Pattern pattern) throws NodeUnreachableException, IOException {
+        var query = new HostQuery.DirectoryListingQuery(path);
+        var names = host.listNames(query);
+        if (host.getResult(query) instanceof HostQueryResult.QueryFailure(var reason)) {
+            throw new IOException("cannot list " + path + ": " + reason);
+        }
         return names.stream().filter(pattern.asMatchPredicate()).toList();
     }
 

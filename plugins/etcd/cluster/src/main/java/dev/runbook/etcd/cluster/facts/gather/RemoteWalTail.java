@@ -10,6 +10,7 @@ import dev.runbook.api.action.SimulatedHost;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.Sha256;
 import dev.runbook.etcd.core.wal.WalTailReader;
+import java.io.IOException;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Arrays;
@@ -26,7 +27,9 @@ public record RemoteWalTail(HostConnection host) {
     private static final ShellScript SCRIPT = ShellScript.of(RemoteWalTail.class, "wal-tail.sh");
     private static final Duration DEADLINE = Duration.ofSeconds(30);
 
-    /** The number of 4 KiB file blocks to read per query, for a response of 4 MiB. */
+    private static final int BLOCK = HostQuery.FileBlocksQuery.BLOCK_BYTES;
+
+    /** The number of 4 KiB file blocks to read per query, for a response of 4 MiB. A power of 4. */
     private static final int BLOCKS_PER_QUERY = 1024;
 
     /** The distance between checkpoints in bytes, which is a multiple of the block size. */
@@ -50,8 +53,24 @@ public record RemoteWalTail(HostConnection host) {
         }
     }
 
-    /** Reads consecutive segments. A segment that cannot be read counts as empty. */
-    public WalTailReader read(String directory, List<String> segments) throws NodeUnreachableException {
+    /** Thrown if a part of a segment stays unreadable, so that the end of the log is unknown. */
+    public static final class UnreadableLogException extends IOException {
+        private final transient WalTailReader readablePart;
+
+        UnreadableLogException(String path, long position, String reason, WalTailReader readablePart) {
+            super("cannot read " + path + " at byte " + position + ": " + reason);
+            this.readablePart = readablePart;
+        }
+
+        /** Returns the log up to the failed read. */
+        public WalTailReader readablePart() {
+            return readablePart;
+        }
+    }
+
+    /** Reads consecutive segments. */
+    public WalTailReader read(String directory, List<String> segments)
+            throws NodeUnreachableException, UnreadableLogException {
         var log = readFirst(directory + "/" + segments.getFirst());
         for (var segment : segments.subList(1, segments.size())) {
             log.startNextSegment();
@@ -60,7 +79,7 @@ public record RemoteWalTail(HostConnection host) {
         return log;
     }
 
-    private WalTailReader readFirst(String path) throws NodeUnreachableException {
+    private WalTailReader readFirst(String path) throws NodeUnreachableException, UnreadableLogException {
         var key = host.name() + ":" + path;
         var known = CHECKPOINTS.get(key);
         var start = known != null && isUnchanged(path, known)
@@ -78,27 +97,50 @@ public record RemoteWalTail(HostConnection host) {
     }
 
     /** Advances the digest and the reader of {@code state} to the end of the log, and returns the last checkpoint. */
-    private Checkpoint readFrom(String path, Checkpoint state) throws NodeUnreachableException {
+    private Checkpoint readFrom(String path, Checkpoint state) throws NodeUnreachableException, UnreadableLogException {
         var last = copy(state, state.bytes());
         long position = state.bytes();
-        while (query(new HostQuery.FileBlocksQuery(
-                        path, position / HostQuery.FileBlocksQuery.BLOCK_BYTES, BLOCKS_PER_QUERY))
-                instanceof HostQueryResult.BinaryContent content) {
+        int blocks = BLOCKS_PER_QUERY;
+        while (true) {
+            var result = readBlocks(path, position, blocks);
+            if (!(result instanceof HostQueryResult.BinaryContent content)) {
+                if (blocks == 1) {
+                    var reason =
+                            result instanceof HostQueryResult.QueryFailure(var text) ? text : "the file is missing";
+                    throw new UnreadableLogException(path, position, reason, state.log());
+                }
+                // The failure may be temporary, or the bad block may come after the end of the log.
+                blocks /= 4;
+                continue;
+            }
             byte[] chunk = content.toByteArray();
             for (int from = 0; from < chunk.length; from += SLICE) {
                 byte[] slice = Arrays.copyOfRange(chunk, from, Math.min(chunk.length, from + SLICE));
-                if (!state.log().readChunk(slice) || slice.length < SLICE) {
+                if (!state.log().readChunk(slice) || slice.length % BLOCK != 0) {
                     return last;
                 }
                 state.digest().update(slice);
-                position += SLICE;
+                position += slice.length;
                 last = copy(state, position);
             }
-            if (chunk.length == 0) {
-                break;
+            if (chunk.length < blocks * BLOCK) {
+                return last;
             }
         }
-        return last;
+    }
+
+    /** Returns fewer bytes than requested only if the file ends there. */
+    private HostQueryResult readBlocks(String path, long position, int blocks) throws NodeUnreachableException {
+        var result = query(new HostQuery.FileBlocksQuery(path, position / BLOCK, blocks));
+        if (!(result instanceof HostQueryResult.BinaryContent content)) {
+            return result;
+        }
+        int length = content.toByteArray().length;
+        return length == blocks * BLOCK
+                        || (query(new HostQuery.FileStatQuery(path)) instanceof HostQueryResult.PathInfo file
+                                && file.size() <= position + length)
+                ? result
+                : new HostQueryResult.QueryFailure("the read ended before the end of the file");
     }
 
     private HostQueryResult query(HostQuery query) throws NodeUnreachableException {

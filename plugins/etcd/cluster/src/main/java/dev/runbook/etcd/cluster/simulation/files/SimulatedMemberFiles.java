@@ -10,6 +10,7 @@ import dev.runbook.etcd.core.wal.WalFrame;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +57,8 @@ public record SimulatedMemberFiles(MemberDataOnDisk.RecoverableData data) {
                 HexFormat.fromHexDigitsToLong(data.clusterId()));
         crc = appendFrame(log, WalFrame.ENTRY, crc, 0, data.term(), data.index());
         appendFrame(log, WalFrame.STATE, crc, data.term(), 0, data.committed());
-        return log.toByteArray();
+        // etcd preallocates a segment, so zeros follow the last record.
+        return Arrays.copyOf(log.toByteArray(), 4 << 20);
     }
 
     private static long appendFrame(ByteArrayOutputStream log, int type, long crc, long... numbers) {
