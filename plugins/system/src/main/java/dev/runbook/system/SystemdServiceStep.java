@@ -1,5 +1,6 @@
 package dev.runbook.system;
 
+import dev.runbook.api.model.SecretMasker.OutputPolicy;
 import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.RunCommandAction;
@@ -214,7 +215,7 @@ public final class SystemdServiceStep extends AbstractStepType<SystemdServiceSte
             return Optional.of(context.createPlanningFailure(
                     "unit-masked",
                     unit.name() + " is masked, so systemd does not start it",
-                    "find out why the unit was masked. To allow the start, run `systemctl unmask " + unit.name()
+                    "find out why the unit was masked. To allow the start, run `" + OutputPolicy.current().exempt("systemctl unmask " + unit.name())
                             + "` on the host"));
         }
         if (state == DesiredState.RELOADED

@@ -131,8 +131,10 @@ public final class SecretMasker {
             return found.isEmpty() ? text : replace(text, found, _ -> MASK);
         }
 
-        void exempt(String command) {
+        /** Returns a command for the operator to run, and never masks inside it. The command must contain no secret. */
+        public String exempt(String command) {
             secrets.exempt(command);
+            return command;
         }
     }
 }

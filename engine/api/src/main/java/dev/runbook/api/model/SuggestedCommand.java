@@ -291,9 +291,7 @@ public final class SuggestedCommand {
         }
         arguments.addAll(0, repeatOption("--plugin", invocation.plugins()));
         arguments.addFirst("runbook");
-        var line = CommandText.formatCommandLine(arguments);
-        Invocation.getOutputPolicy().exempt(line);
-        return line;
+        return Invocation.getOutputPolicy().exempt(CommandText.formatCommandLine(arguments));
     }
 
     /** Returns the command line for the current invocation. */

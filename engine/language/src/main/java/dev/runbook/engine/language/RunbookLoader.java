@@ -167,6 +167,10 @@ public final class RunbookLoader {
         var read = new RunbookReader(catalog, request.environment(), provided, inventory, found::add)
                 .read(request.runbook());
         read.ifPresent(parsed -> {
+            // The etcd steps print no variables, but they print commands that a password such as "etcd" would garble.
+            if (parsed.runbook().hasAnsibleContent()) {
+                WrittenSecrets.noteAll(inventory);
+            }
             if (parsed.runbook().usesHostFacts()) {
                 // The value may come from a fact. If it does not, the expansion with the facts reports it.
                 found.removeIf(problem ->
@@ -256,11 +260,9 @@ public final class RunbookLoader {
     }
 
     private static Inventory loadInventory(RunbookLoadRequest request, CommandLineValues provided, Set<Problem> found) {
-        var inventory = new InventoryLoader(
+        return new InventoryLoader(
                         request.environment(), request.sudoPassword(), provided.collectHostVariables(), found::add)
                 .load(request.inventories());
-        WrittenSecrets.noteAll(inventory);
-        return inventory;
     }
 
     /**

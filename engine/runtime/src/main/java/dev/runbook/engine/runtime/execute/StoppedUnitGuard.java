@@ -1,5 +1,6 @@
 package dev.runbook.engine.runtime.execute;
 
+import dev.runbook.api.model.SecretMasker.OutputPolicy;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.CommandText;
@@ -88,7 +89,7 @@ final class StoppedUnitGuard {
                         unit.stepName(),
                         "confirm that " + unit.name() + " is still stopped",
                         "the remaining tasks expect " + unit.name() + " to be stopped, but " + state
-                                + ". Run `" + CommandText.formatCommandLine(List.of("systemctl", "stop", unit.name()))
+                                + ". Run `" + OutputPolicy.current().exempt(CommandText.formatCommandLine(List.of("systemctl", "stop", unit.name())))
                                 + "` on the host, and then resume the run. To continue regardless, use "
                                 + override.inBackticks())));
         return refusals;
