@@ -55,7 +55,7 @@ class FileStepsTest {
     void showsDiffsAndChangesNothingInSecondRun() throws IOException {
         var runbook = writeRunbook(STEPS);
 
-        var first = run("apply", runbook, "-y").expect(ExitCode.DONE);
+        var first = run("apply", runbook, "-y", "--diff").expect(ExitCode.DONE);
 
         assertThat(first.stdout()).contains("- old line", "+ new line").doesNotContain("confidential", "+ host-a");
         assertThat(host.resolve("new/conf.d/app.conf")).hasContent("host-a").hasSize(7);

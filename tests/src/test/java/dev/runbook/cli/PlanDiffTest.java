@@ -69,7 +69,7 @@ class PlanDiffTest {
         try (var pages = Files.list(html)) {
             outputs.add(Files.readString(pages.findFirst().orElseThrow()));
         }
-        var applied = run(steps, "apply", "-y");
+        var applied = run(steps, "apply", "-y", "--diff");
         outputs.add(applied.stdout());
         try (var files = Files.walk(directory.resolve("state"))) {
             outputs.add(Files.readString(files.filter(file -> file.toString().endsWith(".jsonl"))

@@ -128,7 +128,7 @@ class SecretSourcesTest {
         assertThat(requests.toString()).contains("zq-header", "zq-url-query", "zq-hidden-url", "zq-hidden-download");
 
         run(ExitCode.DONE, "runs show --json " + applied.runId());
-        assertThat(run(ExitCode.DONE, "revert -y " + applied.runId() + HOST).stdout())
+        assertThat(run(ExitCode.DONE, "revert -y -v " + applied.runId() + HOST).stdout())
                 .contains("shown-text");
     }
 

@@ -1,6 +1,5 @@
 package dev.runbook.system;
 
-import dev.runbook.api.model.SecretMasker.OutputPolicy;
 import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.RunCommandAction;
@@ -10,6 +9,7 @@ import dev.runbook.api.action.UnitImpact;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.facts.InspectedUnit;
 import dev.runbook.api.model.PredictedHostState;
+import dev.runbook.api.model.SecretMasker.OutputPolicy;
 import dev.runbook.api.step.AbstractStepType;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
@@ -215,8 +215,8 @@ public final class SystemdServiceStep extends AbstractStepType<SystemdServiceSte
             return Optional.of(context.createPlanningFailure(
                     "unit-masked",
                     unit.name() + " is masked, so systemd does not start it",
-                    "find out why the unit was masked. To allow the start, run `" + OutputPolicy.current().exempt("systemctl unmask " + unit.name())
-                            + "` on the host"));
+                    "find out why the unit was masked. To allow the start, run `"
+                            + OutputPolicy.current().exempt("systemctl unmask " + unit.name()) + "` on the host"));
         }
         if (state == DesiredState.RELOADED
                 && unit.property("CanReload").equals("no")

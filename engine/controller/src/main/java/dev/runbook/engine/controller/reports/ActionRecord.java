@@ -1,7 +1,9 @@
 package dev.runbook.engine.controller.reports;
 
 import dev.runbook.api.action.Action;
+import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.ActionResult;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -40,5 +42,10 @@ public record ActionRecord(Action action, Optional<ActionResult> result, Optiona
                     case ActionResult.NotStartedResult _ -> ActionState.NOT_RUN;
                 })
                 .orElse(ActionState.NOT_RUN);
+    }
+
+    /** Returns the arguments of an action's command, as far as the current output may contain them. */
+    public static List<String> listShownCommand(Action action) {
+        return action instanceof RunCommandAction command && !command.isTextShown() ? List.of() : action.command();
     }
 }

@@ -1,10 +1,10 @@
 package dev.runbook.engine.runtime.execute;
 
-import dev.runbook.api.model.SecretMasker.OutputPolicy;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.HostQueryResult;
+import dev.runbook.api.model.SecretMasker.OutputPolicy;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.engine.language.AllowedProblems;
 import dev.runbook.engine.runtime.execute.StoppedUnitFinder.Unit;
@@ -89,7 +89,10 @@ final class StoppedUnitGuard {
                         unit.stepName(),
                         "confirm that " + unit.name() + " is still stopped",
                         "the remaining tasks expect " + unit.name() + " to be stopped, but " + state
-                                + ". Run `" + OutputPolicy.current().exempt(CommandText.formatCommandLine(List.of("systemctl", "stop", unit.name())))
+                                + ". Run `"
+                                + OutputPolicy.current()
+                                        .exempt(CommandText.formatCommandLine(
+                                                List.of("systemctl", "stop", unit.name())))
                                 + "` on the host, and then resume the run. To continue regardless, use "
                                 + override.inBackticks())));
         return refusals;

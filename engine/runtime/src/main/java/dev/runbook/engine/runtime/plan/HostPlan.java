@@ -2,7 +2,6 @@ package dev.runbook.engine.runtime.plan;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
-import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.model.SecretMasker.OutputPolicy;
 import dev.runbook.api.step.StepPlan.FileDiff;
@@ -55,11 +54,6 @@ public record HostPlan(
     /** Returns the diffs that the current output may contain. */
     public List<FileDiff> listShownDiffs() {
         return OutputPolicy.current().showsFileContent() ? diffs : List.of();
-    }
-
-    /** Returns the arguments of an action's command, as far as the current output may contain them. */
-    public static List<String> listShownCommand(Action action) {
-        return action instanceof RunCommandAction command && !command.isTextShown() ? List.of() : action.command();
     }
 
     /** Returns the unified diff of each changed file by path, with secrets masked. */

@@ -7,7 +7,6 @@ import dev.runbook.engine.controller.reports.RunHistory;
 import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.StepVerdict;
-import dev.runbook.engine.runtime.plan.HostPlan;
 import dev.runbook.engine.runtime.plan.PlanForecast;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -143,6 +142,6 @@ record StepView(
                 action.describe(),
                 longest,
                 failures,
-                String.join(" ", HostPlan.listShownCommand(action)));
+                String.join(" ", ActionRecord.listShownCommand(action)));
     }
 }

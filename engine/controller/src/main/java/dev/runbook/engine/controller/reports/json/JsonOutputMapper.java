@@ -4,6 +4,7 @@ import dev.runbook.api.action.Action;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.StepType;
+import dev.runbook.engine.controller.reports.ActionRecord;
 import dev.runbook.engine.controller.reports.StepDocGenerator;
 import dev.runbook.engine.controller.reports.live.ProgressMessage;
 import dev.runbook.engine.language.lint.RunbookLintRule;
@@ -123,7 +124,7 @@ public final class JsonOutputMapper {
                 action.describe(),
                 action.changesHostState(),
                 action.direction(),
-                HostPlan.listShownCommand(action));
+                ActionRecord.listShownCommand(action));
     }
 
     /** Converts a progress message to the JSON output record for a file transfer or a wait. */

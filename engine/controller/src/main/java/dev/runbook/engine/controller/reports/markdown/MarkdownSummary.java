@@ -32,7 +32,8 @@ public final class MarkdownSummary {
     private static final int MAX_LENGTH = 900_000;
 
     /** Matches CommonMark's inline syntax and entities, and what starts GitHub's formulas, emoji and automatic links. */
-    private static final Pattern SYNTAX = Pattern.compile("[\\\\`*_\\[\\]<>|~#&$]|:(?=//)|(?<!\\w):(?=[\\w+-]+:)|(?<=www)\\.");
+    private static final Pattern SYNTAX =
+            Pattern.compile("[\\\\`*_\\[\\]<>|~#&$]|:(?=//)|(?<!\\w):(?=[\\w+-]+:)|(?<=www)\\.");
 
     private final CliCommandResults findings;
     private final StringBuilder text = new StringBuilder();
