@@ -327,7 +327,7 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
         if (backup == null
                 || backup.hostFileParts().stream()
                         .anyMatch(part -> part.findProblem().isEmpty() || part.isUntrusted())) {
-            return Optional.empty();
+            return Optional.ofNullable(replays.get(local));
         }
         return listSnapshots(base).stream()
                 .filter(other -> other.hasHostFiles()

@@ -60,7 +60,8 @@ public interface BackupResolver {
     }
 
     /**
-     * Returns the newest earlier backup that has host files, if a downloaded backup contains only a snapshot.
+     * Returns the newest earlier backup that has host files, if a downloaded backup contains only a snapshot. For the
+     * result of a replay, returns the backup whose host files it has.
      *
      * @return the path that stands for that backup, or empty if the given file has host files or is not from a store
      */

@@ -59,9 +59,6 @@ final class NewControlPlaneFactCollector {
 
     private static final String BINDING_KEY = "/registry/clusterrolebindings/" + KubeadmFiles.KUBELET_CLIENT_BINDING;
 
-    private static final String ROOT_CA_KEY = "/registry/configmaps/kube-system/kube-root-ca.crt";
-    private static final String EARLIER_HOST_FILES = "earlier-host-files";
-
     /** The connect and read timeout in milliseconds for checking whether the old cluster is still running. */
     private static final int PROBE_TIMEOUT_MILLIS = 2000;
 
@@ -204,10 +201,8 @@ final class NewControlPlaneFactCollector {
         var old = readConfigTemplates(earlier.orElse(snapshot));
         var template = old.getFirst();
         if (earlier.isPresent()) {
-            problems.add(checkEarlierHostFiles(
-                    backups.describeOrigin(earlier.get()),
-                    template.parseCertificate("ca.crt"),
-                    store.findKey(ROOT_CA_KEY.getBytes(StandardCharsets.UTF_8)).map(MvccKeyValue::valueBytes)));
+            var hostFiles = new EarlierHostFilesCheck(backups.describeOrigin(earlier.get()), template);
+            problems.addAll(hostFiles.check(hostFiles.readEvidence(store)));
         }
         var names = old.stream().map(host -> host.member().name()).collect(Collectors.toCollection(TreeSet::new));
         var addresses =
@@ -273,32 +268,6 @@ final class NewControlPlaneFactCollector {
                 problems,
                 changes.written(),
                 changes.removed());
-    }
-
-    /**
-     * Returns a warning about host files that are older than the snapshot, or an error if the cluster has another CA.
-     *
-     * @param publishedCa the ConfigMap in which the controller manager publishes the cluster's CAs
-     */
-    static Problem checkEarlierHostFiles(String backup, X509Certificate ca, Optional<byte[]> publishedCa) {
-        var current = PemCertificates.parseValid(
-                        new String(publishedCa.orElse(new byte[0]), StandardCharsets.ISO_8859_1))
-                .certificates();
-        var advice = "pass that backup in -e backup= instead. All later writes are then lost";
-        if (!current.isEmpty()
-                && current.stream().noneMatch(each -> each.getPublicKey().equals(ca.getPublicKey()))) {
-            return Problem.onCommandLine(
-                    EARLIER_HOST_FILES,
-                    "the backup contains only a snapshot, and the CA has changed since " + backup
-                            + ", which is the last backup with host files",
-                    advice);
-        }
-        return Problem.onCommandLine(
-                        EARLIER_HOST_FILES,
-                        "the backup contains only a snapshot, so the certificates, keys and manifests come from "
-                                + backup,
-                        "if a key or the Kubernetes version has changed since then, " + advice)
-                .asWarning();
     }
 
     /** Returns the backed-up hosts that can serve as templates for new hosts. Fails if there is none. */

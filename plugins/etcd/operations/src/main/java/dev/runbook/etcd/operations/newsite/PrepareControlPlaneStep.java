@@ -1,5 +1,6 @@
 package dev.runbook.etcd.operations.newsite;
 
+import com.google.common.collect.Sets;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.RunCommandAction;
@@ -49,8 +50,9 @@ public final class PrepareControlPlaneStep extends ControlPlaneStep<PrepareContr
      * The error codes that the user may downgrade to warnings. Other errors cannot be downgraded, because the run would
      * fail if it continued.
      */
-    private static final Set<String> ACCEPTABLE =
-            Set.of("old-site-reachable", "kubernetes-version-mismatch", "endpoint-removed", "static-pod-not-copied");
+    private static final Set<String> ACCEPTABLE = Sets.union(
+            EarlierHostFilesCheck.CODES,
+            Set.of("old-site-reachable", "kubernetes-version-mismatch", "endpoint-removed", "static-pod-not-copied"));
 
     public record Parameters(
             @Doc("The backup from which the certificates and configuration files are taken. The backup must be in a"
@@ -73,7 +75,7 @@ public final class PrepareControlPlaneStep extends ControlPlaneStep<PrepareContr
 
             @Doc("Problem codes to report as warnings instead of errors: old-site-reachable,"
                     + " kubernetes-version-mismatch, endpoint-removed, unsigned-host-files,"
-                    + " static-pod-not-copied.")
+                    + " static-pod-not-copied, ca-changed, service-account-key-changed, kubernetes-version-changed.")
             List<String> allow) {
         public Parameters {
             address = address.filter(text -> !text.isEmpty());

@@ -4,17 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.runbook.api.model.PathAttributes;
+import dev.runbook.api.model.Problem;
 import dev.runbook.engine.runtime.facts.FileFacts;
 import dev.runbook.engine.transport.TarArchives;
 import dev.runbook.etcd.backup.bundle.HostFileTarArchive;
 import dev.runbook.etcd.cluster.model.KubeadmFiles;
-import dev.runbook.etcd.core.client.PemCertificates;
+import dev.runbook.etcd.operations.newsite.EarlierHostFilesCheck.Evidence;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Tests how the files of an existing control-plane host are adapted for a new host. */
@@ -58,6 +59,11 @@ class TemplateHostTest {
         """;
 
     private static ControlPlaneConfigTemplate templateHostAt(String address) throws Exception {
+        return templateHostAt(address, Map.of());
+    }
+
+    private static ControlPlaneConfigTemplate templateHostAt(String address, Map<String, String> keys)
+            throws Exception {
         var texts = Map.of(
                 KubeadmFiles.API_SERVER,
                 API_SERVER.replace("OWN", address),
@@ -66,7 +72,10 @@ class TemplateHostTest {
         return new ControlPlaneConfigTemplate(
                 "cp1",
                 paths -> paths.stream()
-                        .map(path -> new FileFacts(path, texts.getOrDefault(path, ""), PathAttributes.PRIVATE_FILE))
+                        .map(path -> new FileFacts(
+                                path,
+                                texts.getOrDefault(path, keys.getOrDefault(path, "")),
+                                PathAttributes.PRIVATE_FILE))
                         .toList());
     }
 
@@ -84,20 +93,37 @@ class TemplateHostTest {
     }
 
     @Test
-    void rejectsEarlierHostFilesOnlyIfClusterHasAnotherCa() throws Exception {
-        var published = readCertificate("authority.pem");
-        var ca = PemCertificates.parse(new String(published, StandardCharsets.UTF_8))
-                .first();
+    void rejectsEarlierHostFilesOnlyIfSnapshotShowsAnotherCaKeyOrVersion() throws Exception {
+        var ca = new String(readCertificate("authority.pem"), StandardCharsets.UTF_8);
+        var otherCa = new String(readCertificate("certificate.pem"), StandardCharsets.UTF_8);
+        var files = templateHostAt(
+                "10.0.0.1",
+                Map.of(
+                        KubeadmFiles.PKI + "/ca.crt",
+                        ca,
+                        KubeadmFiles.PKI + "/sa.pub",
+                        "-----BEGIN PUBLIC KEY-----\nYWJj\n-----END PUBLIC KEY-----\n"));
+        var check = new EarlierHostFilesCheck("s3://bucket/nightly", files);
+        // The SHA-256 of "abc".
+        var token = createToken("ungWv48Bz-pBQUDeXa4iI7ADYaOWF3qctBD_YfIAFa0");
 
-        var same = NewControlPlaneFactCollector.checkEarlierHostFiles("nightly", ca, Optional.of(published));
-        var unknown = NewControlPlaneFactCollector.checkEarlierHostFiles("nightly", ca, Optional.empty());
-        var changed = NewControlPlaneFactCollector.checkEarlierHostFiles(
-                "nightly", ca, Optional.of(readCertificate("certificate.pem")));
+        assertThat(check.check(new Evidence(ca, "kubernetesVersion: v1.36.9", token)))
+                .noneMatch(Problem::isError);
+        assertThat(check.check(new Evidence("", "", ""))).noneMatch(Problem::isError);
+        var changed = check.check(
+                new Evidence(otherCa, "kubernetesVersion: v1.36.2 k8s.io/kube-apiserver:v1.37.0", createToken("new")));
+        assertThat(changed)
+                .filteredOn(Problem::isError)
+                .allSatisfy(problem -> assertThat(problem.next())
+                        .contains("-e backup=s3://bucket/nightly -e until=", "-e allow=" + problem.code()))
+                .extracting(Problem::code)
+                .containsExactly("ca-changed", "service-account-key-changed", "kubernetes-version-changed");
+    }
 
-        assertThat(same.isError()).isFalse();
-        assertThat(unknown.isError()).isFalse();
-        assertThat(changed.isError()).isTrue();
-        assertThat(changed.summary()).contains("the CA has changed since nightly");
+    private static String createToken(String keyId) {
+        var header = "{\"alg\":\"RS256\",\"kid\":\"" + keyId + "\"}";
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(header.getBytes(StandardCharsets.UTF_8))
+                + ".eyJpc3MiOiJrOHMifQ.c2ln";
     }
 
     private static byte[] readCertificate(String name) throws IOException {
