@@ -38,7 +38,7 @@ import picocli.CommandLine.Option;
                         + " and objects that controllers recreate (such as Endpoints and the Pods of a Deployment) are"
                         + " omitted unless you pass --all. Objects that kubectl cannot apply correctly (unknown kinds,"
                         + " encrypted values, fields from a newer Kubernetes version) are written to .partial files,"
-                        + " which kubectl ignores.")
+                        + " which kubectl ignores. The exit status is then 3.")
 final class SnapshotExtractCommand extends AbstractCommand {
     @Mixin
     SnapshotSourceOptions source = new SnapshotSourceOptions();
@@ -126,7 +126,7 @@ final class SnapshotExtractCommand extends AbstractCommand {
         }
         consequences.forEach(terminal::printNote);
         partial.forEach(name -> terminal.printNote("the incomplete file " + name + " cannot be applied with kubectl"));
-        return ExitCode.DONE;
+        return partial.isEmpty() ? ExitCode.DONE : ExitCode.STUCK;
     }
 
     private boolean belongsToNamespace(RegistryKey key) {

@@ -72,7 +72,7 @@ class SnapshotObjectsTest {
     void extractsNamespaceAsKubectlManifests() throws IOException {
         var outputDirectory = directory.resolve("some");
         var result = program.run("snapshot", "extract", snapshot, "-n", "shop", "-o", outputDirectory.toString())
-                .expect(ExitCode.DONE);
+                .expect(ExitCode.STUCK);
 
         assertThat(listFileNames(outputDirectory))
                 .containsExactly(
@@ -102,7 +102,7 @@ class SnapshotObjectsTest {
 
         var all = directory.resolve("all");
         program.run("snapshot", "extract", snapshot, "-n", "shop", "--all", "-o", all.toString())
-                .expect(ExitCode.DONE);
+                .expect(ExitCode.STUCK);
         assertThat(listFileNames(all)).contains("12-events.e.yaml").hasSize(9);
     }
 
@@ -134,7 +134,7 @@ class SnapshotObjectsTest {
                         outputDirectory.toString(),
                         "--encryption-config",
                         configuration.toString())
-                .expect(ExitCode.DONE);
+                .expect(ExitCode.STUCK);
         assertThat(listFileNames(outputDirectory))
                 .containsExactly(
                         "09-secrets.payment.yaml", "12-secrets.pay-aescbc.partial", "12-secrets.pay-secretbox.partial");
