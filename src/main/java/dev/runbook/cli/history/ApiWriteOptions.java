@@ -2,6 +2,9 @@ package dev.runbook.cli.history;
 
 import com.google.common.net.HostAndPort;
 import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.cli.discovery.RepeatedCommand;
 import dev.runbook.cli.inventory.ClusterSession;
 import dev.runbook.cli.options.ConfirmOptions;
 import dev.runbook.cli.options.OptionValues;
@@ -25,16 +28,24 @@ import dev.runbook.etcd.objects.undelete.PlannedObject;
 import dev.runbook.etcd.objects.undelete.UndeleteException;
 import dev.runbook.etcd.objects.undelete.UndeleteExecutor;
 import dev.runbook.etcd.objects.undelete.UndeletePlan;
+import dev.runbook.etcd.objects.undelete.UndeleteRisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The options and the steps that the commands share which write objects through an API server. */
 final class ApiWriteOptions {
@@ -43,6 +54,19 @@ final class ApiWriteOptions {
 
     /** Whether {@link #connect} had to use the credentials that bypass authorization. */
     private boolean usesSuperAdmin;
+
+    private final Set<UndeleteRisk> risks = EnumSet.noneOf(UndeleteRisk.class);
+
+    @Spec(Spec.Target.MIXEE)
+    @Nullable
+    CommandSpec command;
+
+    @Option(
+            names = "--allow",
+            paramLabel = "CODE",
+            split = ",",
+            description = "Accept a risk for which --yes refuses the plan. The error names the code.")
+    List<String> allowed = new ArrayList<>();
 
     @Option(names = "--dry-run", description = "Show the objects that would be restored, without changing anything.")
     boolean dryRun;
@@ -83,6 +107,10 @@ final class ApiWriteOptions {
     /** Connects to an API server on the hosts, unless the user selected a kubeconfig or no host has a usable one. */
     ApiClient connect(Terminal terminal, Optional<ClusterSession> session) throws UndeleteException, UsageException {
         parseWait();
+        var codes = Stream.of(UndeleteRisk.values()).map(UndeleteRisk::code).toList();
+        if (!codes.containsAll(allowed)) {
+            throw new UsageException("--allow accepts only " + String.join(", ", codes));
+        }
         if (session.isPresent() && kubeconfig == null && context == null) {
             var admin = connectToAnyHost(terminal, session.get(), KubeadmFiles.ADMIN);
             if (admin.isPresent()) {
@@ -106,6 +134,7 @@ final class ApiWriteOptions {
                                 + SuggestedCommands.adviseOnOtherSides(
                                         session.get().facts()));
             }
+            addRisk(UndeleteRisk.OBSOLETE_API_SERVER);
             terminal.printNote(
                     "warning: some API servers use the obsolete etcd cluster. Check that your kubeconfig leads to none of them.");
         }
@@ -201,6 +230,21 @@ final class ApiWriteOptions {
         return arguments;
     }
 
+    void addRisk(UndeleteRisk risk) {
+        risks.add(risk);
+    }
+
+    private List<Problem> explainRisks(Terminal terminal) {
+        var accepting = SuggestedCommand.of(
+                        RepeatedCommand.listArguments(terminal.environment(), Objects.requireNonNull(command)))
+                .with("--allow", risks.stream().map(UndeleteRisk::code).collect(Collectors.joining(",")))
+                .withConnectionOptions();
+        var hint = "read the warnings above. If the plan is right, run " + accepting.inBackticks();
+        return risks.stream()
+                .map(risk -> Problem.onCommandLine(risk.code(), risk.summary(), hint))
+                .toList();
+    }
+
     private Duration parseWait() throws UsageException {
         return OptionValues.parseDuration("--wait", wait, "5m");
     }
@@ -226,6 +270,17 @@ final class ApiWriteOptions {
         var changes = plan.objectsToChange().stream()
                 .map(planned -> planned.object().toString())
                 .toList();
+        risks.addAll(plan.risks());
+        risks.removeIf(risk -> allowed.contains(risk.code()));
+        if (changes.isEmpty()) {
+            // The other risks can also hide an object that needs a change.
+            risks.remove(UndeleteRisk.UNMATCHED_EXCLUDE);
+        }
+        if (confirm.assumeYes && !dryRun && !risks.isEmpty()) {
+            terminal.printProblems(explainRisks(terminal));
+            terminal.println("Nothing was changed.");
+            return ExitCode.PREFLIGHT;
+        }
         if (dryRun || (changes.isEmpty() && !plan.hasBlockedObjects())) {
             terminal.println(
                     changes.isEmpty() && !plan.hasBlockedObjects()

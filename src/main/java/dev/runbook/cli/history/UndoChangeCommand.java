@@ -21,6 +21,7 @@ import dev.runbook.etcd.objects.history.RevisionRange;
 import dev.runbook.etcd.objects.undelete.ApiClient;
 import dev.runbook.etcd.objects.undelete.ObjectPattern;
 import dev.runbook.etcd.objects.undelete.UndeleteOptions;
+import dev.runbook.etcd.objects.undelete.UndeleteRisk;
 import dev.runbook.etcd.objects.undelete.UndoPlanner;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -157,7 +158,14 @@ public final class UndoChangeCommand extends AbstractBackupReadingCommand {
         history.keep(isInRange);
         history.warnIfNearStartOfLog(first);
         sources.reportKeptValues();
-        Stream.concat(history.warnings().stream(), history.changes().describeOutdatedValues(first, last).stream())
+        var outdated = history.changes().describeOutdatedValues(first, last);
+        if (!outdated.isEmpty()) {
+            api.addRisk(UndeleteRisk.OUTDATED_VALUES);
+        }
+        if (history.hasGap()) {
+            api.addRisk(UndeleteRisk.HISTORY_GAP);
+        }
+        Stream.concat(history.warnings().stream(), outdated.stream())
                 .forEach(warning -> terminal.printNote("warning: " + HistoryPrinter.escape(warning)));
         return history.changes();
     }
@@ -184,6 +192,7 @@ public final class UndoChangeCommand extends AbstractBackupReadingCommand {
         var selection = new ChangeSelection(history, encryption, ranges, only);
         if (selection.changes().stream()
                 .anyMatch(each -> each.change().source() == LoggedChange.Source.LOG_WITH_ESTIMATED_REVISION)) {
+            api.addRisk(UndeleteRisk.ESTIMATED_REVISIONS);
             terminal.printNote(
                     "warning: etcd has compacted these revisions, so their numbers are estimates. If the range was printed on another controller, it may select other changes here; list the history again on this one");
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.LocalKubernetes;
+import dev.runbook.cli.testing.OperatorShell;
 import dev.runbook.cli.testing.SampleStore;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -56,7 +57,9 @@ class UndeleteTest {
             cluster.start();
             var store = SampleStore.create(directory);
             cluster.runShell(CREATE);
+            cluster.runShell("kubectl -n shop create secret generic retired");
             store.add(Instant.parse("2026-12-01T03:00:00Z"), cluster.saveSnapshot());
+            cluster.runShell("kubectl -n shop delete secret retired");
             cluster.runShell("kubectl -n shop patch configmap prices -p '{\"data\":{\"apple\":\"four euros\"}}'");
             var last = store.add(Instant.parse("2026-12-02T03:00:00Z"), cluster.saveSnapshot());
             var before = cluster.runShell(OBJECTS);
@@ -92,6 +95,18 @@ class UndeleteTest {
             program.run(prependArguments(from, "undelete", "shop", "-y", "--from"))
                     .expect(ExitCode.DONE);
             assertThat(cluster.runShell(OBJECTS)).isEqualTo(before.replace("four euros", "five euros"));
+
+            // Only the oldest backup has this Secret.
+            var refused = program.run(prependArguments(from, "undelete", "shop", "-y", "--from"))
+                    .expect(ExitCode.PREFLIGHT);
+            assertThat(refused.stderr()).contains("[older-backup]");
+            var retired = "kubectl -n shop get secret retired --ignore-not-found -o name";
+            assertThat(cluster.runShell(retired)).isEmpty();
+            var printed =
+                    OperatorShell.findCommand(refused, "--allow older-backup").split(" ", -1);
+            program.run(List.of(printed).subList(1, printed.length)).expect(ExitCode.DONE);
+            assertThat(cluster.runShell(retired)).contains("retired");
+            cluster.runShell("kubectl -n shop delete secret retired");
 
             var keys = from.subList(0, 2);
             assertThat(program.run(prependArguments(keys, "history", "configmap/shop/prices", "--from"))

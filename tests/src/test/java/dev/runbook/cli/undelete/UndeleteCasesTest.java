@@ -281,7 +281,7 @@ class UndeleteCasesTest {
 
         assertThat(cluster.runShell("kubectl get --raw /apis/example.org/v1/namespaces/lists/carts/weekly"))
                 .contains("\"items\":{\"apple\":2}");
-        assertThat(extract("lists"))
+        assertThat(extract("lists", ExitCode.STUCK))
                 .isDirectoryContaining("glob:**carts.weekly.partial")
                 .isDirectoryNotContaining("glob:**weekly.yaml");
     }
@@ -322,8 +322,8 @@ class UndeleteCasesTest {
     void restoresObjectInServedApiVersionWhenStoredVersionIsNotServed() throws IOException {
         undelete(ExitCode.DONE, "versions");
 
-        cluster.runShell(
-                "kubectl -n versions delete resourceclaimtemplate gpu; kubectl apply -f " + extract("versions"));
+        cluster.runShell("kubectl -n versions delete resourceclaimtemplate gpu; kubectl apply -f "
+                + extract("versions", ExitCode.DONE));
         assertThat(get("-n versions resourceclaimtemplate gpu", "{..deviceClassName}"))
                 .isEqualTo("sample");
     }
@@ -341,9 +341,13 @@ class UndeleteCasesTest {
 
     @Test
     void selectsObjectsByLabelKindAndName() throws IOException {
+        assertThat(undelete(ExitCode.PREFLIGHT, "choice", "--exclude=secret/typo"))
+                .contains("[unmatched-exclude]");
+
         var output = undelete(
                 ExitCode.DONE,
                 "choice",
+                "--allow=unmatched-exclude",
                 "-l",
                 "app=web",
                 "--include=ConfigMap",
@@ -488,7 +492,8 @@ class UndeleteCasesTest {
      */
     private static String undelete(ExitCode expected, String... arguments) {
         var all = buildArguments(arguments);
-        all.add("-y");
+        // The newer backup still has the namespaces from which single objects were deleted.
+        all.addAll(List.of("-y", "--allow=older-backup"));
         if (all.stream().noneMatch(argument -> argument.startsWith("--wait"))) {
             all.add("--wait=0s");
         }
@@ -506,10 +511,10 @@ class UndeleteCasesTest {
         return all;
     }
 
-    private static Path extract(String namespace) {
+    private static Path extract(String namespace, ExitCode expected) {
         var output = directory.resolve("extracted-" + namespace);
         program.run("snapshot", "extract", snapshot.toString(), "-n", namespace, "-o", output.toString())
-                .expect(ExitCode.DONE);
+                .expect(expected);
         return output;
     }
 

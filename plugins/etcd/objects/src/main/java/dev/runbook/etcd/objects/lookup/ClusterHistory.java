@@ -61,6 +61,7 @@ public final class ClusterHistory {
     private final Set<String> warnings = new LinkedHashSet<>();
     private CompletedHistory changes;
     private boolean replaced;
+    private boolean hasGap;
     private Optional<String> backup = Optional.empty();
 
     /**
@@ -236,6 +237,7 @@ public final class ClusterHistory {
                 prepend(window.get(), archive);
                 if (last instanceof RecoveryTarget.Revision(var number)
                         && window.get().lastRevision() < Math.min(number, live.firstRevision())) {
+                    hasGap = true;
                     warnings.add("the archive has a gap after revision "
                             + window.get().lastRevision() + ", so later changes in the range may be missing");
                 }
@@ -246,6 +248,11 @@ public final class ClusterHistory {
         if (older.isPresent() && startsBefore(older.get(), first)) {
             prependKept(older.get());
         }
+    }
+
+    /** Returns whether {@link #reachBack} has found only a part of its range. */
+    public boolean hasGap() {
+        return hasGap;
     }
 
     /** Adds a warning if a change is so close to the start of the log that its accident may have begun before the log. */

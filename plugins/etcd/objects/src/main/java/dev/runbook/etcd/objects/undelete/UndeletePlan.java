@@ -3,6 +3,7 @@ package dev.runbook.etcd.objects.undelete;
 import dev.runbook.etcd.core.objects.RegistryKey;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
  * @param unreadable the objects that are skipped because they cannot be decoded
  * @param unrecoverable the objects whose change is in the log, but whose earlier value was not found or not decoded
  * @param warnings the warnings that do not concern a single object
+ * @param risks the warnings that prevent an unattended run
  */
 public record UndeletePlan(
         String source,
@@ -27,12 +29,14 @@ public record UndeletePlan(
         List<String> unreadable,
         SortedMap<String, DecodingObstacle> unrecoverable,
         List<String> warnings,
+        Set<UndeleteRisk> risks,
         boolean dropUnknownFields) {
     public UndeletePlan {
         objects = List.copyOf(objects);
         unreadable = List.copyOf(unreadable);
         unrecoverable = Collections.unmodifiableSortedMap(new TreeMap<>(unrecoverable));
         warnings = List.copyOf(warnings);
+        risks = Set.copyOf(risks);
     }
 
     /** Returns the Kubernetes objects that the plan creates or updates. */
@@ -57,7 +61,7 @@ public record UndeletePlan(
                 || objects.stream().anyMatch(object -> object.action() == PlannedObject.Action.BLOCKED);
     }
 
-    UndeletePlan withWarning(String warning) {
+    UndeletePlan withWarning(String warning, UndeleteRisk... added) {
         return new UndeletePlan(
                 source,
                 cluster,
@@ -65,6 +69,7 @@ public record UndeletePlan(
                 unreadable,
                 unrecoverable,
                 Stream.concat(warnings.stream(), Stream.of(warning)).toList(),
+                Stream.concat(risks.stream(), Stream.of(added)).collect(Collectors.toSet()),
                 dropUnknownFields);
     }
 }

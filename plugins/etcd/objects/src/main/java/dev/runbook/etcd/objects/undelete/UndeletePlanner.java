@@ -7,6 +7,7 @@ import dev.runbook.etcd.objects.search.SnapshotHistory;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +38,8 @@ public record UndeletePlanner(
             try {
                 plan = buildPlan(related.get());
             } catch (UndeleteException e) {
-                if (newest == null) {
+                // A missing object may be among the unreadable ones, but not in the backup of another cluster.
+                if (newest == null || (!related.get().unreadable().isEmpty() && !options.skipUnreadable())) {
                     throw e;
                 }
                 return newest.withWarning("the search for missing objects stopped at "
@@ -46,10 +48,12 @@ public record UndeletePlanner(
             if (!plan.objectsToChange().isEmpty() || plan.hasBlockedObjects()) {
                 return newest == null
                         ? plan
-                        : plan.withWarning("using an older backup because the newer backup "
-                                + newestName
-                                + " contains no selected object that needs to be restored; check that the plan"
-                                + " does not restore objects that were deleted or changed on purpose");
+                        : plan.withWarning(
+                                "using an older backup because the newer backup "
+                                        + newestName
+                                        + " contains no selected object that needs to be restored; check that the plan"
+                                        + " does not restore objects that were deleted or changed on purpose",
+                                UndeleteRisk.OLDER_BACKUP);
             }
             if (newest == null) {
                 newest = plan;
@@ -119,6 +123,7 @@ public record UndeletePlanner(
                 plan.unreadable(),
                 unrecoverable,
                 List.copyOf(warnings),
+                plan.risks(),
                 plan.dropUnknownFields());
     }
 
@@ -141,9 +146,11 @@ public record UndeletePlanner(
                     related.obstacles().stream().map(DecodingObstacle::advice).collect(Collectors.joining("; "))
                             + ". Pass --skip-unreadable to restore only the other objects");
         }
+        var risks = EnumSet.noneOf(UndeleteRisk.class);
         for (var pattern : selection.excludes()) {
             if (!related.hasExcludedObjectMatching(pattern)) {
                 warnings.add("--exclude " + pattern.text() + " matches no object");
+                risks.add(UndeleteRisk.UNMATCHED_EXCLUDE);
             }
         }
         var objects = PlanReview.review(ClusterComparison.compare(related, client, options, copy), client, options);
@@ -154,6 +161,7 @@ public record UndeletePlanner(
                 related.unreadable(),
                 new TreeMap<>(),
                 warnings,
+                risks,
                 options.dropUnknownFields());
     }
 

@@ -177,6 +177,7 @@ public final class UndoPlanner {
                 List.of(),
                 unrecoverable,
                 warnings,
+                Set.of(),
                 options.dropUnknownFields());
     }
 
