@@ -138,8 +138,11 @@ public class FaultsExternalTest {
     private void assertDoctorKeepsKeysOutOfOutputLog(CliRunner program, List<String> doctor) {
         var nodes = harness.controlPlane().fleet().nodes();
         var search = "find /var/log/sudo-io -name stdout -exec zcat -f {} + | grep -ac 'PRIVATE KEY-----' || :";
+        nodes.forEach(
+                node -> node.exec("rm -r /var/log/sudo-io; sed -i 's/log_input/!log_output/' /etc/sudoers.d/hardened")
+                        .requireSuccess("record nothing"));
         for (var node : nodes) {
-            node.exec("rm -r /var/log/sudo-io; sed -i s/log_input/log_output/ /etc/sudoers.d/hardened")
+            node.exec("sed -i 's/!log_output/log_output/' /etc/sudoers.d/hardened")
                     .requireSuccess("record the output");
 
             // The first round has one such host among hosts that are examined completely.

@@ -225,9 +225,15 @@ class TrialApiServerTest {
 
         host.run("raise_no_space_alarm");
 
-        assertThat(host.apply("restore", snapshot).expect(ExitCode.DONE).stderr())
-                .contains("warning[pod-runs-twice]", "default/db-0");
+        var restored = host.apply("restore", snapshot).expect(ExitCode.DONE);
+        assertThat(restored.stderr()).contains("warning[pod-runs-twice]", "default/db-0");
         assertThat(host.run("api /api/v1/namespaces/default/pods/db-0")).contains("first");
+
+        // The retained data has the second pod, and the API accepts writes again.
+        assertThat(host.runCli(List.of("revert", restored.runId(), "-y", "-e", "allow=snapshot-has-alarms"))
+                        .expect(ExitCode.PREFLIGHT)
+                        .stderr())
+                .contains("error[pod-runs-twice]", "default/db-0", "runbook revert " + restored.runId());
     }
 
     /** The restore fails after its commit, while it holds the API server. Its trial cannot run, which is only a warning. */
