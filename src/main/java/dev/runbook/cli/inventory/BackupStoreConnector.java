@@ -121,4 +121,13 @@ public record BackupStoreConnector(BackupKeyOptions keys, ConnectionOptions conn
                 .map(console -> numbers.indexOf(Terminal.ask(console, lines)))
                 .filter(index -> index >= 0);
     }
+
+    @Override
+    public boolean confirm(List<String> lines) {
+        return connections
+                .environment()
+                .console()
+                .filter(console -> Terminal.ask(console, lines).matches("(?i)y|yes"))
+                .isPresent();
+    }
 }

@@ -5,6 +5,7 @@ import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.backup.BackupName;
 import dev.runbook.etcd.backup.catalog.BackupPart.ManifestState;
 import dev.runbook.etcd.backup.retention.StoredBackup.IntegrityStatus;
+import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.backup.store.StoredObject;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,8 @@ import java.util.stream.Stream;
  * @param objects all objects of the backup, sorted by name
  * @param futureDated whether the timestamp comes from a clock that was ahead. Such a backup is used only if it is
  *     requested by name.
+ * @param readFailure why the store does not deliver a manifest, a signature or a check result. Unlike damage, this
+ *     says nothing about the backup.
  */
 public record Backup(
         String directory,
@@ -28,7 +31,8 @@ public record Backup(
         List<BackupPart> parts,
         List<BackupCheckResult> checks,
         List<StoredObject> objects,
-        boolean futureDated) {
+        boolean futureDated,
+        Optional<BackupStoreException> readFailure) {
     /** The message that explains why a backup with a timestamp in the future is not used. */
     public static final String FUTURE_DATED = "the timestamp is in the future, which indicates an incorrect clock";
 
@@ -104,10 +108,12 @@ public record Backup(
                 .orElse(IntegrityStatus.COMPLETE);
     }
 
-    /** Returns whether a manifest of the backup is corrupt, is not authentic or was written by a newer version. */
+    /** Returns whether a manifest of the backup is unavailable, corrupt, not authentic or of a newer version. */
     public boolean isUnreadable() {
-        return parts.stream()
-                .anyMatch(part -> part.isUntrusted() || part.manifest() instanceof ManifestState.UnreadableManifest);
+        return readFailure.isPresent()
+                || parts.stream()
+                        .anyMatch(part ->
+                                part.isUntrusted() || part.manifest() instanceof ManifestState.UnreadableManifest);
     }
 
     /** Returns the reason why the backup is incomplete, or empty if the backup is complete. */

@@ -26,10 +26,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The backups in a store, grouped by cluster. Reading the catalog takes one listing, plus one read for each manifest
@@ -155,8 +157,10 @@ public record BackupCatalog(String url, List<ClusterBackupCatalog> clusters, Lis
             Instant now,
             Collection<String> ignoredChecks)
             throws IOException {
+        var failures = new ConcurrentHashMap<String, BackupStoreException>();
         var jsonByName = readMetadataObjects(
                 store,
+                failures,
                 listed.values().stream()
                         .flatMap(List::stream)
                         .filter(object -> object.role() == ObjectType.MANIFEST
@@ -169,11 +173,37 @@ public record BackupCatalog(String url, List<ClusterBackupCatalog> clusters, Lis
         listed.forEach((backup, objects) -> backups.add(new Backup(
                 backup.directory(),
                 backup.name(),
-                buildBackupParts(objects, jsonByName, authenticator),
+                buildBackupParts(objects, jsonByName, authenticator).stream()
+                        .map(part -> markUnreadable(part, objects, failures))
+                        .toList(),
                 parseCheckResults(objects, jsonByName, now, ignoredChecks),
                 objects.stream().map(BackupStoreObject::stored).toList(),
-                futureDated.contains(backup))));
+                futureDated.contains(backup),
+                findFailure(objects.stream(), failures))));
         return backups;
+    }
+
+    /** A part whose manifest or signature was not delivered would otherwise look incomplete or unsigned. */
+    private static BackupPart markUnreadable(
+            BackupPart part, List<BackupStoreObject> objects, Map<String, BackupStoreException> failures) {
+        return findFailure(
+                        objects.stream()
+                                .filter(object -> object.role() != ObjectType.CHECK
+                                        && object.part().equals(part.name())),
+                        failures)
+                .map(failure -> new BackupPart(
+                        part.name(),
+                        part.data(),
+                        new ManifestState.UnreadableManifest(failure.getMessage() + "; " + failure.hint()),
+                        part.signed()))
+                .orElse(part);
+    }
+
+    private static Optional<BackupStoreException> findFailure(
+            Stream<BackupStoreObject> objects, Map<String, BackupStoreException> failures) {
+        return objects.flatMap(
+                        object -> Stream.ofNullable(failures.get(object.stored().name())))
+                .findFirst();
     }
 
     /** Returns the parts that are in the store, and the missing parts that the manifests list. */
@@ -301,15 +331,17 @@ public record BackupCatalog(String url, List<ClusterBackupCatalog> clusters, Lis
     }
 
     /**
-     * Reads objects from the backup store, omitting any object that was deleted after the store was listed.
+     * Reads objects from the backup store, omitting any object that was deleted after the store was listed. An
+     * object that the store cannot deliver is added to {@code failures} instead.
      */
-    private static Map<String, byte[]> readMetadataObjects(BackupStore store, Collection<StoredObject> objects)
+    private static Map<String, byte[]> readMetadataObjects(
+            BackupStore store, Map<String, BackupStoreException> failures, Collection<StoredObject> objects)
             throws IOException {
         try (var threads = Executors.newFixedThreadPool(
                 MAX_CONCURRENT_READS, Thread.ofVirtual().factory())) {
             var reads = new LinkedHashMap<String, Future<Optional<byte[]>>>();
-            objects.forEach(
-                    object -> reads.put(object.name(), threads.submit(() -> readObjectIfExists(store, object))));
+            objects.forEach(object ->
+                    reads.put(object.name(), threads.submit(() -> readObjectIfExists(store, object, failures))));
             try {
                 var found = new LinkedHashMap<String, byte[]>();
                 for (var read : reads.entrySet()) {
@@ -336,14 +368,17 @@ public record BackupCatalog(String url, List<ClusterBackupCatalog> clusters, Lis
         }
     }
 
-    private static Optional<byte[]> readObjectIfExists(BackupStore store, StoredObject object) throws IOException {
+    private static Optional<byte[]> readObjectIfExists(
+            BackupStore store, StoredObject object, Map<String, BackupStoreException> failures) throws IOException {
         try {
             return Optional.of(readMetadataObject(store, object));
         } catch (BackupStoreException e) {
-            if (e.kind() == FailureKind.MISSING) {
-                return Optional.empty();
+            if (e.kind() == FailureKind.UNREADABLE) {
+                failures.put(object.name(), e);
+            } else if (e.kind() != FailureKind.MISSING) {
+                throw e;
             }
-            throw e;
+            return Optional.empty();
         }
     }
 }

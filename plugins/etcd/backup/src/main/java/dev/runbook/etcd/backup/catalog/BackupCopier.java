@@ -89,7 +89,7 @@ public final class BackupCopier {
                 .toList();
         return backup.hasCompleteSnapshot() && !backup.isUnreadable()
                 ? new Backup(
-                        backup.directory(), backup.name(), complete, backup.checks(), objects, backup.futureDated())
+                        backup.directory(), backup.name(), complete, backup.checks(), objects, backup.futureDated(), backup.readFailure())
                 : backup;
     }
 

@@ -214,6 +214,9 @@ public final class BackupFetcher {
                         "backup " + stem + " has no part named " + partName,
                         "available parts: "
                                 + backup.parts().stream().map(BackupPart::name).collect(joining(", "))));
+        if (part.findProblem().isPresent() && backup.readFailure().isPresent()) {
+            throw backup.readFailure().get();
+        }
         // For an untrusted part, the signature check below gives a more specific error and hint.
         if (part.findProblem().isPresent() && !part.isUntrusted()) {
             throw createUnusablePartError(backup, part);

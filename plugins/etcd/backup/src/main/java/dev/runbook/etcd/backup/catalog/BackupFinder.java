@@ -196,6 +196,7 @@ public final class BackupFinder {
         Optional<Set<BackupName>> otherSides = Optional.empty();
         Optional<BackupLosses> losses = Optional.empty();
         Optional<Backup> chosen = Optional.empty();
+        var unreadable = new ArrayList<Backup>();
         for (var each : listed.entrySet()) {
             var backup = BackupCatalog.read(
                             store, authenticator, Map.ofEntries(each), futureDated, now, new ArrayList<>())
@@ -214,6 +215,11 @@ public final class BackupFinder {
                 skipped.add(formatOtherSideNote(backup));
                 continue;
             }
+            if (hasUnavailableSnapshot(backup)) {
+                unreadable.add(backup);
+                skipped.add(formatSkipNote(backup, backup.findProblem().orElseThrow()));
+                continue;
+            }
             boolean isSigned = signers.isPresent() && isPublished(backup, now);
             if (!isSigned && backup.futureDated()) {
                 skipped.add(formatFutureDatedBackupNote(backup));
@@ -221,7 +227,7 @@ public final class BackupFinder {
             }
             var skipReason = findSkipReason(backup, verified);
             if (!isSigned && skipReason.isPresent()) {
-                skipped.add("skipped the newer backup " + backup.name().baseName() + ": " + skipReason.get());
+                skipped.add(formatSkipNote(backup, skipReason.get()));
                 continue;
             }
             if (chosen.isEmpty() && losses.isPresent()) {
@@ -230,6 +236,7 @@ public final class BackupFinder {
                     continue;
                 }
             }
+            confirmOlderBackup(unreadable, backup, evidence);
             if (isSigned) {
                 requireSameRun(backup, otherSides.orElse(Set.of()));
                 return selectWithoutUnsignedData(store, backup, verified, skipped)
@@ -294,9 +301,9 @@ public final class BackupFinder {
             throw new UnknownLatestException(
                     "the cluster has lost data, so `latest` could be " + String.join(" or ", descriptions),
                     "to use the earlier data, repeat the command with "
-                            + choices.getFirst().formatLocationIn(store.url())
+                            + choices.getFirst().formatLocationIn(store.urlWithOptions())
                             + " as the backup. To keep the new data, first run "
-                            + SuggestedCommand.of("backups", "accept", newest.formatLocationIn(store.url()))
+                            + SuggestedCommand.of("backups", "accept", newest.formatLocationIn(store.urlWithOptions()))
                                     .inBackticks());
         }
         var chosen = choices.get(answer.get());
@@ -307,9 +314,37 @@ public final class BackupFinder {
         return chosen;
     }
 
+    private static boolean hasUnavailableSnapshot(Backup backup) {
+        return backup.readFailure().isPresent() && !backup.hasCompleteSnapshot() && !backup.futureDated();
+    }
+
+    /** A backup that the store cannot deliver now may be intact, so only the operator can give up its writes. */
+    private static void confirmOlderBackup(List<Backup> unreadable, Backup chosen, SideEvidence evidence)
+            throws BackupException {
+        for (var newer : unreadable) {
+            if (isNewer(newer, chosen)) {
+                var failure = newer.readFailure().orElseThrow();
+                var message =
+                        "the newer backup " + newer.name().baseName() + " cannot be read: " + failure.getMessage();
+                var older = chosen.name().baseName();
+                if (evidence.confirm(
+                        List.of("warning: " + message, "Use the older backup " + older + " instead? [y/N] "))) {
+                    return;
+                }
+                throw new BackupException(
+                        message,
+                        failure.hint() + ". To use the older backup instead, append /" + older
+                                + " to the store's directory");
+            }
+        }
+    }
+
+    private static String formatSkipNote(Backup backup, String reason) {
+        return "skipped the newer backup " + backup.name().baseName() + ": " + reason;
+    }
+
     private static String formatOtherSideNote(Backup backup) {
-        return "skipped the newer backup " + backup.name().baseName()
-                + ": it is not of the current side of the cluster";
+        return formatSkipNote(backup, "it is not of the current side of the cluster");
     }
 
     /**
@@ -465,6 +500,12 @@ public final class BackupFinder {
         if (usable.isEmpty()) {
             throw new BackupException(store.url() + " contains no complete backup from before the loss", LIST_HINT);
         }
+        confirmOlderBackup(
+                clusters.getFirst().backups().stream()
+                        .filter(BackupFinder::hasUnavailableSnapshot)
+                        .toList(),
+                usable.getFirst(),
+                evidence);
         var uncontinued = new BackupContinuity(usable).listProtected();
         usable.stream()
                 .filter(backup -> uncontinued.contains(backup.name())

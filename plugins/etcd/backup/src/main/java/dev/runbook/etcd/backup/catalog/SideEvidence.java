@@ -22,4 +22,9 @@ public interface SideEvidence {
     default Optional<Integer> askAfterLoss(List<String> descriptions) {
         return Optional.empty();
     }
+
+    /** Asks the operator the question in the last line. Returns false if there is no answer. */
+    default boolean confirm(List<String> lines) {
+        return false;
+    }
 }

@@ -503,7 +503,7 @@ public final class StoredLog {
         return version == null ? store.read(resolveName(piece)) : store.readVersion(version);
     }
 
-    /** Stops using a piece that is damaged or gone. Throws any other failure, which says nothing about the piece. */
+    /** Stops using a piece that is damaged, unreadable or gone. Throws any other failure, which says nothing about the piece. */
     void handleFailure(BackupStore store, LogPiece piece, IOException failure) throws IOException {
         if (failure instanceof BackupStoreException missing
                 && missing.kind() == BackupStoreException.FailureKind.MISSING) {
@@ -511,7 +511,10 @@ public final class StoredLog {
             if (!unusable.containsKey(piece)) {
                 list(store);
             }
-        } else if (!(failure instanceof BackupCryptoException || failure instanceof LogGapException)) {
+        } else if (!(failure instanceof BackupCryptoException
+                || failure instanceof LogGapException
+                || (failure instanceof BackupStoreException refusal
+                        && refusal.kind() == BackupStoreException.FailureKind.UNREADABLE))) {
             throw failure;
         }
         unusable.putIfAbsent(piece, String.valueOf(failure.getMessage()));

@@ -326,7 +326,7 @@ public final class LogShipper implements AutoCloseable {
         return log.backups().stream()
                 .filter(backup -> StoredLog.getClusterId(backup).equals(clusterId))
                 .findFirst()
-                .flatMap(backup -> catalog.describeLoss(backup, target.store().url()));
+                .flatMap(backup -> catalog.describeLoss(backup, target.store().urlWithOptions()));
     }
 
     /** Throws for a replaced site, whose new history would interrupt the shipper of its successor. */

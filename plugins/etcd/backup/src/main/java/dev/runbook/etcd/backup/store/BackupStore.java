@@ -17,6 +17,11 @@ public interface BackupStore extends AutoCloseable {
     /** Returns the store's URL without secrets, for use in messages. */
     String url();
 
+    /** Returns the URL that opens this store again, for use in a suggested command. Options hold no secrets. */
+    default String urlWithOptions() {
+        return url();
+    }
+
     /** Returns the objects whose names begin with the prefix, sorted by name. Directories are not listed. */
     List<StoredObject> list(String prefix) throws BackupStoreException;
 

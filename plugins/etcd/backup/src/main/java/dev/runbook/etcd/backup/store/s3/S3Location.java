@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
  * @param pathStyle whether requests name the bucket in the path instead of the host name
  * @param ca the file with the CA certificates that verify the server, replacing the JDK's trust store
  * @param encryption the server-side encryption, {@code AES256} or {@code aws:kms}, or empty to use the bucket's default
+ * @param query the options as the user wrote them, with the question mark, or an empty string
  */
 record S3Location(
         String bucket,
@@ -26,7 +27,8 @@ record S3Location(
         Optional<Path> ca,
         Optional<String> encryption,
         Optional<String> kmsKey,
-        Optional<String> profile) {
+        Optional<String> profile,
+        String query) {
     private static final Pattern BUCKET = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{1,61}[A-Za-z0-9]");
 
     static S3Location parse(String text) throws BackupStoreException {
@@ -66,7 +68,8 @@ record S3Location(
                 url.option("ca").map(Path::of),
                 encryption,
                 url.option("kms_key"),
-                url.option("profile"));
+                url.option("profile"),
+                text.replaceFirst("^[^?]*", ""));
     }
 
     String url() {

@@ -81,6 +81,11 @@ public final class S3Store implements BackupStore {
     }
 
     @Override
+    public String urlWithOptions() {
+        return url() + bucket.location().query();
+    }
+
+    @Override
     public List<StoredObject> list(String prefix) throws BackupStoreException {
         var request = ListObjectsV2Request.builder()
                 .bucket(bucket.name())

@@ -12,8 +12,10 @@ import java.util.Set;
  * @param user the login name, or empty for the name of the local user
  * @param key the private key file to use instead of the default keys
  * @param directory the absolute path of the directory
+ * @param query the options as the user wrote them, with the question mark, or an empty string
  */
-public record SftpLocation(Optional<String> user, String host, int port, Optional<Path> key, String directory) {
+public record SftpLocation(
+        Optional<String> user, String host, int port, Optional<Path> key, String directory, String query) {
     static SftpLocation parse(String text) throws BackupStoreException {
         var url = BackupStoreUrl.parse(text, Set.of("key"));
         if (url.host().isEmpty() || url.path().isEmpty()) {
@@ -22,7 +24,12 @@ public record SftpLocation(Optional<String> user, String host, int port, Optiona
                     "use the form sftp://USER@HOST/ABSOLUTE/PATH");
         }
         return new SftpLocation(
-                url.user(), url.host(), url.port().orElse(22), url.option("key").map(Path::of), "/" + url.path());
+                url.user(),
+                url.host(),
+                url.port().orElse(22),
+                url.option("key").map(Path::of),
+                "/" + url.path(),
+                text.replaceFirst("^[^?]*", ""));
     }
 
     String url() {

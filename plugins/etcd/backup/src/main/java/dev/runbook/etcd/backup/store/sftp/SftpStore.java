@@ -47,6 +47,11 @@ public final class SftpStore implements BackupStore {
     }
 
     @Override
+    public String urlWithOptions() {
+        return url() + location.query();
+    }
+
+    @Override
     public List<StoredObject> list(String prefix) throws BackupStoreException {
         return listFiles(ObjectNameValidator.validateNamePrefix(prefix)).stream()
                 .filter(file -> ObjectNameValidator.isValidObjectName(file.name()))

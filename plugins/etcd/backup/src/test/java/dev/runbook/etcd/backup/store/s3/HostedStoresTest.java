@@ -140,6 +140,11 @@ class HostedStoresTest {
     }
 
     @Test
+    void keepsOptionsInUrlForSuggestedCommands() {
+        assertThat(store.urlWithOptions()).isEqualTo("s3://backups/prod?endpoint=http://" + server.endpoint());
+    }
+
+    @Test
     void listsNothingAfterFirstUploadAndStillReplacesNothing() throws IOException {
         long listings = server.count("GET list-type");
 
