@@ -128,7 +128,8 @@ final class ShipCommand extends AbstractConnectingCommand {
     /** The host files contain private keys, so they are saved only with encryption. */
     private RunbookLoadRequest buildBackupRequest(List<String> recipients) throws UsageException {
         var runbook = new ShippedFileLocator(environment).resolveRunbook("backup-offsite");
-        var values = new ArrayList<>(List.of("to=" + url));
+        // Without encryption or a signature, the step would take a plain path for the name of a snapshot file.
+        var values = new ArrayList<>(List.of("to=" + (url.contains("://") ? url : "file://" + url)));
         if (!recipients.isEmpty()) {
             values.add("encrypt_to=" + String.join(",", recipients));
         }
