@@ -20,6 +20,7 @@ import dev.runbook.etcd.backup.StreamDigest;
 import dev.runbook.etcd.backup.actions.BackUpFiles;
 import dev.runbook.etcd.backup.actions.BackupTarget;
 import dev.runbook.etcd.backup.actions.BackupWriter;
+import dev.runbook.etcd.backup.shipping.DataLossException;
 import dev.runbook.etcd.backup.shipping.LogShipper;
 import dev.runbook.etcd.backup.shipping.ShippedCluster;
 import dev.runbook.etcd.backup.shipping.ShippingTarget;
@@ -362,9 +363,15 @@ class ShippedWeekTest {
             old.start(count == 2 ? returning.subList(0, 2) : returning.subList(2, 3), "existing");
             old.write();
             try (var stale = createShipper(() -> List.of(old))) {
-                assertThat(stale.runRound())
-                        .as("a shipper that sees only the obsolete cluster")
-                        .isFalse();
+                if (count == 2) {
+                    assertThat(stale.runRound())
+                            .as("a shipper that sees only a part of the obsolete cluster")
+                            .isFalse();
+                } else {
+                    assertThatThrownBy(stale::runRound)
+                            .isInstanceOf(DataLossException.class)
+                            .hasMessageContaining("a site that a restore has replaced");
+                }
             }
         }
         shipper = createShipper(() -> sites);
@@ -615,7 +622,9 @@ class ShippedWeekTest {
             var writer = new DefaultBackupWriter(url -> S3Store.open(url, server.environment()), clock, "test", "0");
             try {
                 var manifest = writer.writeSnapshot(target, new Source(member, BackupSide.of(found.answer(), side)));
-                histories.put(manifest.backup(), site.states);
+                histories.put(
+                        manifest.backup(),
+                        (visible.get().contains(site) ? site : visible.get().getFirst()).states);
                 if (hostKey.isPresent()) {
                     if (!canSaveHostFiles) {
                         throw new IOException("a required file is missing");

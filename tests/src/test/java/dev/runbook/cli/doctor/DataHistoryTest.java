@@ -2,6 +2,7 @@ package dev.runbook.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
 import dev.runbook.Sweep;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliRunner;
@@ -94,6 +95,26 @@ class DataHistoryTest {
         history.startErasedMembers();
         history.compact();
         history.followAdviceAndCheckWrites();
+    }
+
+    @Test
+    void savesBackupOfEmptiedClusterAndExitsWithStatus3(@TempDir Path directory) throws Exception {
+        var history = new DataHistory(cluster, cli, directory);
+        history.write(3);
+        history.backUp();
+        for (int index = 0; index < 3; index++) {
+            history.erase(index);
+        }
+        history.startErasedMembers();
+        history.write(1);
+
+        var recipient = new X25519KeyPairGenerator().generateKeyPair().getPublic();
+        var backup = history.runOnCluster(
+                "apply", "backup-offsite", "--yes", "-e", "to=" + history.store(), "-e", "encrypt_to=" + recipient);
+
+        assertThat(backup.expect(ExitCode.STUCK).toString())
+                .contains("the cluster has lost data", "runbook backups accept " + history.store());
+        assertThat(history.store()).isDirectoryContaining("glob:**.etcd1.json");
     }
 
     /** The state of etcd-io/etcd#13766. */
