@@ -4,6 +4,7 @@ import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.cli.apply.ApplyWorkflow;
 import dev.runbook.cli.apply.RunProgressPrinter;
 import dev.runbook.cli.options.ConnectionOptions;
+import dev.runbook.cli.options.ShippedFileLocator;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.cli.terminal.Terminal;
@@ -16,6 +17,7 @@ import dev.runbook.engine.controller.reports.json.JsonOutputMapper;
 import dev.runbook.engine.controller.reports.json.RunJsonOutputMapper;
 import dev.runbook.engine.controller.runs.PreviousRun;
 import dev.runbook.engine.controller.runs.RunResult;
+import dev.runbook.engine.controller.sequence.RemainingWork;
 import dev.runbook.engine.controller.sequence.RunSequence;
 import dev.runbook.engine.controller.stages.Correction;
 import dev.runbook.engine.controller.store.DecryptedFileCleaner;
@@ -35,6 +37,7 @@ import dev.runbook.engine.runtime.text.PlanSummaryFormatter;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.operations.EtcdRunSummary;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -67,11 +70,51 @@ record RunRecoveryWorkflow(
             List<UnknownOutcomeAction.UserDecision> decisions,
             List<RunbookLoadRequest.InputArgument> values)
             throws UsageException, IOException {
+        var remaining = RemainingWork.find(run, engine.store());
+        ExitCode code;
         if (run.hasEnded() && !run.goesForward()) {
-            return reportRunThatCannotBeResumed(run);
+            code = reportRunThatCannotBeResumed(run, remaining.isPresent());
+        } else {
+            // A superseded run can only be rolled back, which is no success for a resume.
+            code = isSuperseded(run)
+                    ? rollBack(run, decisions, ExitCode.ROLLED_BACK)
+                    : continueRun(run, decisions, values);
         }
-        // A superseded run can only be rolled back, which is no success for a resume.
-        return isSuperseded(run) ? rollBack(run, decisions, ExitCode.ROLLED_BACK) : continueRun(run, decisions, values);
+        if (code == ExitCode.ROLLED_BACK && !isSuperseded(run)) {
+            remaining.ifPresent(work ->
+                    terminal.printNote("To start again, run " + work.toCommand().inBackticks() + "."));
+        }
+        if (code != ExitCode.DONE) {
+            return code;
+        }
+        return remaining.isPresent() ? finishCommand(run, remaining.get()) : closeRunRevertedBy(run);
+    }
+
+    private ExitCode finishCommand(PreviousRun run, RemainingWork work) throws UsageException, IOException {
+        var workflow = new ApplyWorkflow(ReportCollector.none(terminal, engine.clock()), engine.store());
+        if (!(work instanceof RemainingWork.Continuation recorded)) {
+            return workflow.reportRemainingWork(run.runId(), work);
+        }
+        // A host must not choose a file on this machine, and the path is that of another installation.
+        var name = String.valueOf(Path.of(recorded.runbook()).getFileName()).replaceFirst("\\.yml$", "");
+        var continuation = run.findMissingPlanParts().isPresent() || !Files.exists(Path.of(recorded.runbook()))
+                ? recorded.withRunbook(new ShippedFileLocator(terminal.environment()).resolveRunbook(name))
+                : recorded;
+        return workflow.continueAfter(
+                engine, run.runId(), continuation, run.completeInventories(inventory), hasYesOption);
+    }
+
+    /** The revert of an unfinished run ends by closing that run. */
+    private ExitCode closeRunRevertedBy(PreviousRun revert) throws UsageException, IOException {
+        var store = engine.store();
+        for (var id : store.listRuns()) {
+            if (store.listRevertAttempts(id).contains(revert.runId())
+                    && store.findOverwritingRun(id).isPresent()
+                    && !PreviousRun.read(store, id).hasEnded()) {
+                return closeRevertedRun(id);
+            }
+        }
+        return ExitCode.DONE;
     }
 
     private ExitCode continueRun(
@@ -106,7 +149,8 @@ record RunRecoveryWorkflow(
     }
 
     /** Returns 0 only if the work of the run is in place, so that a job that resumes a failed run does not report success. */
-    private ExitCode reportRunThatCannotBeResumed(PreviousRun run) throws UsageException, IOException {
+    private ExitCode reportRunThatCannotBeResumed(PreviousRun run, boolean hasRemainingWork)
+            throws UsageException, IOException {
         var name = "Run " + run.runId();
         if (run.state().cause().isPresent()) {
             var target = run.state().findLastCheckpoint().isPresent() ? " to its last checkpoint" : "";
@@ -136,7 +180,9 @@ record RunRecoveryWorkflow(
         return remaining.isPresent()
                 ? reportRunAlreadyFinished(run, name + " has already finished. " + remaining.get(), ExitCode.STUCK)
                 : reportRunAlreadyFinished(
-                        run, name + " has already succeeded; there is nothing to do.", ExitCode.DONE);
+                        run,
+                        name + " has already succeeded" + (hasRemainingWork ? "." : "; there is nothing to do."),
+                        ExitCode.DONE);
     }
 
     /** Starts the components that a reverted run keeps stopped. The user has confirmed this with the revert. */
