@@ -8,6 +8,8 @@ import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.formats.yaml.YamlValue.Mapping;
 import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
 import dev.runbook.engine.language.RunbookLoadRequest.InputArgument;
+import dev.runbook.engine.language.inventory.WrittenSecrets;
+import dev.runbook.engine.language.inventory.sops.SopsDecryptor;
 import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
 import dev.runbook.engine.language.inventory.source.TextFile;
 import java.util.Arrays;
@@ -52,6 +54,7 @@ final class CommandLineValues {
         this.environment = environment;
         this.problems = problems;
         texts.forEach(this::addArgument);
+        values.forEach((name, value) -> WrittenSecrets.note(name, value.toYaml(ValueType.STRING)));
     }
 
     /** Returns the values for the runbook's inputs, given the names of the inputs that the runbook declares. */
@@ -127,6 +130,7 @@ final class CommandLineValues {
         var document = YamlDocument.parse(file, content, YamlDialect.INVENTORY);
         document.problems().forEach(problems);
         document.root().ifPresent(root -> {
+            SopsDecryptor.refuseOutsideInventory(root).ifPresent(problems);
             if (root instanceof Mapping mapping) {
                 mapping.entries()
                         .forEach(entry ->

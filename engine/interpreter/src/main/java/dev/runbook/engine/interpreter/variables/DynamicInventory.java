@@ -15,6 +15,7 @@ import dev.runbook.engine.language.inventory.GroupMembership;
 import dev.runbook.engine.language.inventory.Inventory;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import dev.runbook.engine.language.inventory.InventoryOrigin;
+import dev.runbook.engine.language.inventory.SecretResolver;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -70,10 +71,16 @@ public final class DynamicInventory {
         return !data.isEmpty();
     }
 
-    /** Adds a host to those that the run connects to. Returns false after reporting a problem with its connection. */
+    /** Adds a host to those that the run connects to. Reports a locked file of the host. Returns false after reporting a problem with its connection. */
     public boolean checkConnection(InventoryHost host) {
         loaded.inventory().findHost(host.name()).ifPresent(declared -> usedHosts.put(host.name(), declared));
         RunbookLoader.collectConnectionProblems(List.of(host)).forEach(problems::add);
+        // A runbook is refused only where it uses a variable, so that a recovery needs no key that it does not use.
+        var locked = loaded.runbook().play().isPresent() ? Optional.<String>empty() : host.findLockedFile();
+        locked.ifPresent(file -> problems.add(Problem.onCommandLine(
+                "vault-password",
+                "cannot decrypt " + file + ", which has variables for a host of the play",
+                SecretResolver.DECRYPTION_HINT)));
         return host.connectionSettings() instanceof ConnectionSettingsResult.ValidSettings;
     }
 

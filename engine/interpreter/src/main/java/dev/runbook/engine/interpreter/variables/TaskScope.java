@@ -229,6 +229,15 @@ public final class TaskScope {
         return names.isEmpty() ? Optional.empty() : Optional.of(any);
     }
 
+    /** Returns the value of a variable of the playbook or the inventory as it is written, without evaluating anything. */
+    public Optional<YamlValue> findDefinition(String name) {
+        return findWritten(upper, name)
+                .or(() -> Optional.ofNullable(state.host.vars().get(name)))
+                .or(() -> findWritten(defaults, name))
+                .filter(YamlValue.class::isInstance)
+                .map(YamlValue.class::cast);
+    }
+
     public Object lookUp(String name) {
         return variables.lookUp(name);
     }
@@ -254,6 +263,9 @@ public final class TaskScope {
             return value;
         }
         value = findIn(defaults, name);
+        if (value.isPresent()) {
+            variables.requireReadableFiles(name);
+        }
         return value.isPresent() ? value : findFallback(name);
     }
 

@@ -171,7 +171,9 @@ final class AnsibleVarsFileLoader {
         if (!AnsibleVaultDecryptor.isEncrypted(content)) {
             var document = YamlDocument.parse(name, content, YamlDialect.INVENTORY);
             document.problems().forEach(problems);
-            return document.root();
+            var refusal = document.root().flatMap(SopsDecryptor::refuseOutsideInventory);
+            refusal.ifPresent(problems);
+            return refusal.isPresent() ? Optional.empty() : document.root();
         }
         var root = decryptor.flatMap(present -> present.decrypt(content, name)
                 .flatMap(plain ->
@@ -187,21 +189,36 @@ final class AnsibleVarsFileLoader {
     private void addVaultFile(String name, String content, Map<String, YamlValue> vars) {
         var plain = opaque.decrypt(content, name);
         if (plain.isEmpty() || !addDecryptedVariables(plain.get(), SourceText.ofFile(name, content), vars)) {
-            vars.put(InventoryHost.UNREADABLE_FILE, createPlaceholder(SourceText.ofFile(name, content)));
+            markUnreadable(SourceText.ofFile(name, content), vars);
             problems.accept(Problem.onCommandLine(
                             "vault-file",
-                            name + " is encrypted with Ansible Vault, so its variables are ignored",
+                            name + " is encrypted with Ansible Vault, so its variables are unknown",
                             "pass the vault password with --vault-password-file FILE or --ask-vault-pass, or move the"
                                     + " connection variables to another file")
                     .asWarning());
         }
     }
 
+    /** Puts the mark last, because the file may override every variable before the mark. */
+    private static void markUnreadable(SourceText encryptedFile, Map<String, YamlValue> vars) {
+        merge(Map.of(InventoryHost.UNREADABLE_FILE, createPlaceholder(encryptedFile)), vars);
+    }
+
+    /** Adds variables of a higher precedence. From the mark of an unreadable file on, the order shows the precedence. */
+    static void merge(Map<String, YamlValue> higher, Map<String, YamlValue> vars) {
+        higher.forEach((name, value) -> {
+            if (vars.containsKey(InventoryHost.UNREADABLE_FILE)) {
+                vars.remove(name);
+            }
+            vars.put(name, value);
+        });
+    }
+
     private void addAgeFile(Path path, SourceText encryptedFile, Map<String, YamlValue> vars) {
         var position = createPlaceholder(encryptedFile).position();
         var plain = age.decryptFile(path, position);
         if (plain.isEmpty()) {
-            vars.put(InventoryHost.UNREADABLE_FILE, createPlaceholder(encryptedFile));
+            markUnreadable(encryptedFile, vars);
         } else if (!addDecryptedVariables(plain.get(), encryptedFile, vars)) {
             problems.accept(Problem.at(
                     position,
@@ -226,8 +243,8 @@ final class AnsibleVarsFileLoader {
         }
         Map<String, YamlValue> fileVars = new LinkedHashMap<>();
         YamlInventoryParser.copyVariables(mapping, fileVars);
-        fileVars.forEach(
-                (variable, value) -> vars.put(variable, opaque.hidePlaintext(value, createPlaceholder(encryptedFile))));
+        fileVars.replaceAll((_, value) -> opaque.hidePlaintext(value, createPlaceholder(encryptedFile)));
+        merge(fileVars, vars);
         return true;
     }
 
@@ -238,7 +255,9 @@ final class AnsibleVarsFileLoader {
 
     private void addVariablesFromDocument(YamlValue root, Map<String, YamlValue> vars) {
         if (root instanceof Mapping mapping) {
-            YamlInventoryParser.copyVariables(mapping, vars);
+            Map<String, YamlValue> fileVars = new LinkedHashMap<>();
+            YamlInventoryParser.copyVariables(mapping, fileVars);
+            merge(fileVars, vars);
         } else if (!(root instanceof Scalar scalar && scalar.isNull())) {
             problems.accept(Problem.at(
                     root.position(),

@@ -11,6 +11,7 @@ import dev.runbook.engine.jinja.JinjaValue.Secret;
 import dev.runbook.engine.jinja.JinjaValue.Undefined;
 import dev.runbook.engine.jinja.LazyMap;
 import dev.runbook.engine.jinja.PythonFormat;
+import dev.runbook.engine.jinja.SecretNames;
 import dev.runbook.engine.jinja.Values;
 import dev.runbook.engine.jinja.YamlScalars;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -51,10 +53,14 @@ public final class HostVariables {
 
     /** The state that all hosts of one evaluation share. */
     private record Evaluation(
-            Inventory inventory, boolean revealsSecrets, Map<String, Object> views, ArrayDeque<Scalar> stack) {
+            Inventory inventory,
+            boolean revealsSecrets,
+            Map<String, Object> views,
+            ArrayDeque<Scalar> stack,
+            AtomicBoolean isForSetting) {
 
         Evaluation(Inventory inventory, boolean revealsSecrets) {
-            this(inventory, revealsSecrets, new HashMap<>(), new ArrayDeque<>());
+            this(inventory, revealsSecrets, new HashMap<>(), new ArrayDeque<>(), new AtomicBoolean());
         }
     }
 
@@ -94,7 +100,7 @@ public final class HostVariables {
             } else if (value instanceof YamlValue written) {
                 value = evaluate(written, List.of(name));
             }
-            values.put(name, value);
+            values.put(name, SecretNames.note(name, value));
         }
         return value;
     }
@@ -130,6 +136,9 @@ public final class HostVariables {
     private Object load(String name) {
         var declared = host.vars().get(name);
         if (declared != null && !MAGIC.contains(name)) {
+            if (mayBeOverridden(name)) {
+                requireReadableFiles(name);
+            }
             return evaluate(declared, List.of(name));
         }
         var groups = evaluation.inventory().groups();
@@ -170,11 +179,28 @@ public final class HostVariables {
                 .orElseThrow(() -> InventoryDecryptor.createDecryptionError("cannot decrypt " + key + " in " + file));
     }
 
-    private Object handleMissingVariable(String name) {
+    /** Settings and the address {@code ip} are exempt, so that a recovery can reach its hosts without the keys of other playbooks. */
+    private boolean mayBeOverridden(String name) {
+        return host.vars().containsKey(InventoryHost.UNREADABLE_FILE)
+                && !evaluation.isForSetting().get()
+                && !name.matches("ansible_.*|ip")
+                && host.vars().keySet().stream()
+                        .takeWhile(key -> !key.equals(InventoryHost.UNREADABLE_FILE))
+                        .anyMatch(name::equals);
+    }
+
+    /** Throws if the host has a file that could not be decrypted, because that file may define the variable. */
+    public void requireReadableFiles(String name) {
         var file = host.vars().get(InventoryHost.UNREADABLE_FILE);
-        if (file != null && !Set.of("range", "dict", "namespace", "lookup").contains(name)) {
+        if (file != null) {
             throw InventoryDecryptor.createDecryptionError("variable \"" + name + "\" may be defined in "
                     + file.position().file() + ", which could not be decrypted");
+        }
+    }
+
+    private Object handleMissingVariable(String name) {
+        if (!Set.of("range", "dict", "namespace", "lookup").contains(name)) {
+            requireReadableFiles(name);
         }
         if (DEFINED_BY_ANSIBLE.matcher(name).matches()) {
             throw createUnavailableError(name);
@@ -216,7 +242,7 @@ public final class HostVariables {
     /** Evaluates a value. {@code path} is the name of its variable, followed by the keys and indexes that lead to it. */
     private Object evaluate(YamlValue value, List<Object> path) {
         return switch (value) {
-            case Scalar scalar -> evaluateScalar(scalar, path);
+            case Scalar scalar -> SecretNames.note(path, evaluateScalar(scalar, path));
             case Sequence(var _, var items) ->
                 IntStream.range(0, items.size())
                         .mapToObj(index -> evaluate(items.get(index), extendPath(path, (long) index)))
@@ -304,6 +330,7 @@ public final class HostVariables {
 
     /** Evaluates a variable that must be a single value and no secret, such as a connection setting. */
     Scalar evaluateSetting(String name, Scalar written) {
+        evaluation.isForSetting().set(true);
         var value = lookUp(name);
         var kind = switch (value) {
             case String _, Double _ -> ScalarKind.STRING;

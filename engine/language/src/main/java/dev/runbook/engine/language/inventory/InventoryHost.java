@@ -3,6 +3,7 @@ package dev.runbook.engine.language.inventory;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig;
 import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.jinja.JinjaException;
+import dev.runbook.engine.language.inventory.sops.SopsDecryptor;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,7 +19,7 @@ public record InventoryHost(
         InventoryOrigin origin) {
     /**
      * The name under which {@link #vars} records a variables file that could not be decrypted. Such a file may define
-     * any variable, so no variable of the host is known to be undefined.
+     * any variable, so no variable of the host is known to be undefined. It may override those before this entry.
      */
     public static final String UNREADABLE_FILE = "<unreadable file>";
 
@@ -88,6 +89,25 @@ public record InventoryHost(
                 || (value instanceof YamlValue.Sequence
                         && value.toJavaValue() instanceof List<?> codes
                         && codes.contains(code));
+    }
+
+    /** Returns the name of a variables file of this host that cannot be decrypted. Runs sops for a SOPS file. */
+    public Optional<String> findLockedFile() {
+        var unreadable = Optional.ofNullable(vars.get(UNREADABLE_FILE));
+        return unreadable
+                .or(() -> vars.values().stream()
+                        .flatMap(YamlValue::streamScalars)
+                        .filter(value -> SopsDecryptor.isEncryptedValue(value) && !canDecrypt(value))
+                        .findFirst())
+                .map(value -> value.position().file());
+    }
+
+    private boolean canDecrypt(YamlValue.Scalar value) {
+        try {
+            return origin.decrypt(value).isPresent();
+        } catch (JinjaException _) {
+            return false;
+        }
     }
 
     public boolean isImplicitLocalhost() {

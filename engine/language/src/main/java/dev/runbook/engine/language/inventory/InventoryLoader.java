@@ -335,13 +335,14 @@ public final class InventoryLoader {
             String host, List<String> memberships, UnresolvedInventory draft, List<AnsibleVarsFileLoader> varsFiles) {
         Map<String, YamlValue> vars = new LinkedHashMap<>(draft.getOrCreateGroup(InventoryGroup.ALL).vars);
         memberships.forEach(group -> vars.putAll(draft.getOrCreateGroup(group).vars));
-        varsFiles.forEach(files -> vars.putAll(files.readGroupVariables(InventoryGroup.ALL)));
-        varsFiles.forEach(files -> memberships.forEach(group -> vars.putAll(files.readGroupVariables(group))));
+        Consumer<Map<String, YamlValue>> add = higher -> AnsibleVarsFileLoader.merge(higher, vars);
+        varsFiles.forEach(files -> add.accept(files.readGroupVariables(InventoryGroup.ALL)));
+        varsFiles.forEach(files -> memberships.forEach(group -> add.accept(files.readGroupVariables(group))));
         if (draft.hosts.containsKey(host)) {
-            vars.putAll(draft.getOrCreateHostVars(host));
+            add.accept(draft.getOrCreateHostVars(host));
         }
-        varsFiles.forEach(files -> vars.putAll(files.readHostVariables(host)));
-        vars.putAll(overrides);
+        varsFiles.forEach(files -> add.accept(files.readHostVariables(host)));
+        add.accept(overrides);
         return vars;
     }
 

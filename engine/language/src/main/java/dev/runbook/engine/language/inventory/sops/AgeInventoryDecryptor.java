@@ -88,7 +88,7 @@ public final class AgeInventoryDecryptor {
                             position,
                             "age-file",
                             e.getMessage() + (isMissingIdentity(e) ? describeSearchedLocations() : "")
-                                    + "; the variables in this file are ignored",
+                                    + "; the variables in this file are unknown",
                             isMissingIdentity(e) ? IDENTITY_HINT : e.hint())
                     .asWarning());
         } catch (IOException e) {

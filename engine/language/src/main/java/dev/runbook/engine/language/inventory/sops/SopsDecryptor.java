@@ -70,17 +70,34 @@ public final class SopsDecryptor {
      * @param text the text from which {@code root} was parsed
      */
     public YamlValue read(YamlValue root, String text) {
-        if (!(root instanceof Mapping mapping)
-                || !(mapping.findMappingEntry(METADATA_KEY).orElse(null)
-                        instanceof MappingEntry(var key, Mapping metadata))
-                || metadata.findMappingEntry("lastmodified").isEmpty()) {
+        var metadata = findMetadata(root);
+        if (metadata.isEmpty() || !(root instanceof Mapping mapping)) {
             return root;
         }
         var entries = new ArrayList<>(mapping.entries());
         entries.removeIf(entry -> entry.name().equals(METADATA_KEY));
         var content = maskEncryptedValues(new Mapping(mapping.position(), entries));
-        files.put(root.position().file(), new EncryptedFile(text, content, key.position()));
+        files.put(root.position().file(), new EncryptedFile(text, content, metadata.get()));
         return content;
+    }
+
+    private static Optional<SourcePosition> findMetadata(YamlValue root) {
+        return root instanceof Mapping mapping
+                        && mapping.findMappingEntry(METADATA_KEY).orElse(null)
+                                instanceof MappingEntry(var key, Mapping metadata)
+                        && metadata.findMappingEntry("lastmodified").isPresent()
+                ? Optional.of(key.position())
+                : Optional.empty();
+    }
+
+    /** Returns an error for a SOPS file that nothing decrypts, because its ciphertext would be used as the values. */
+    public static Optional<Problem> refuseOutsideInventory(YamlValue root) {
+        return findMetadata(root)
+                .map(position -> Problem.at(
+                        position,
+                        "sops-failed",
+                        "this file is encrypted with SOPS, but only the files of an inventory are decrypted",
+                        "move the file to group_vars or host_vars"));
     }
 
     private static YamlValue maskEncryptedValues(YamlValue value) {
