@@ -33,11 +33,11 @@ public final class SecretOptions {
      */
     public Secrets loadSecrets(CommandEnvironment environment, Consumer<Problem> problems) {
         var request = buildRequest(environment);
-        if (!List.of(AllowedProblems.UNIT_RUNNING, AllowedProblems.READ_CHANGED, AllowedProblems.SUDO_IO_LOG)
-                .containsAll(AllowedProblems.listCodes(request))) {
+        if (!AllowedProblems.FOR_RESUME.containsAll(AllowedProblems.listCodes(request))) {
             problems.accept(Problem.onCommandLine(
                             "unknown-input",
-                            "`allow` has no effect except for `unit-running`, `read-changed` and `sudo-io-log`, because a run keeps the inputs with which it began",
+                            "`allow` has no effect except for " + String.join(", ", AllowedProblems.FOR_RESUME)
+                                    + ", because a run keeps the inputs with which it began",
                             "to accept other problems, end this run, and pass `-e allow=CODE` to `runbook apply`")
                     .asWarning());
         }

@@ -128,11 +128,7 @@ record RunRecoveryWorkflow(
         } else if (!printCorrection(run, correction.get())) {
             return ExitCode.BAD_INPUT;
         }
-        run.describeStaleResults().ifPresent(terminal::printNote);
-        if (run.state().isStopped()) {
-            RemainingChanges.describeRiskOfResume(run.state())
-                    .ifPresent(risk -> terminal.printNote("warning: " + risk + "."));
-        }
+        run.requireNoChangeByAlways();
         var hosts = String.join(", ", run.startEvent().hosts());
         var question = RunDecision.resumesRollback(run.state())
                 ? "Run " + run.runId() + " was rolling back. Continue the rollback on " + hosts + "?"

@@ -90,7 +90,7 @@ class StagedRunTest {
     - copy: {dest: /var/lib/out, content: "edit failed {{ edit.failed }}", mode: "0644"}
     """);
 
-        var result = runPlaybook("apply", "-y", "--html", path("run.html"), "--junit", path("junit.xml"))
+        var result = runPlaybook("apply", "-y", "--diff", "--html", path("run.html"), "--junit", path("junit.xml"))
                 .expect(ExitCode.DONE);
 
         assertThat(result.stdout())
@@ -358,7 +358,7 @@ class StagedRunTest {
     """);
         var run = runPlaybook("apply", "-y").expect(ExitCode.DONE).runId();
 
-        assertThat(run("revert", run, "-y").expect(ExitCode.STUCK).toString())
+        assertThat(run("revert", run, "-y", "-v").expect(ExitCode.STUCK).toString())
                 .contains("Partly reverted", "touch /var/lib/upgraded");
 
         assertThat(directory.resolve("disk/out")).doesNotExist();
@@ -409,10 +409,7 @@ class StagedRunTest {
         assertThat(decrypted).isNotEmptyDirectory();
 
         assertThat(run("resume", run, "-y").expect(ExitCode.BAD_INPUT).stderr()).contains("password", "-e @FILE");
-        assertThat(run("resume", run, "-y", "-e", "@" + path("extra.yml"))
-                        .expect(ExitCode.DONE)
-                        .stderr())
-                .contains("results from before the pause: step 1 (command).");
+        run("resume", run, "-y", "-e", "@" + path("extra.yml")).expect(ExitCode.DONE);
 
         assertThat(directory.resolve("disk/out")).hasContent("first plain zq-42 Linux");
         assertThat(decrypted).doesNotExist();

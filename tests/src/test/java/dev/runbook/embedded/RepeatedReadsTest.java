@@ -6,10 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.runbook.api.model.ConfirmationPrompt;
 import dev.runbook.engine.controller.caller.RunListener;
 import dev.runbook.engine.controller.planning.PlanResult;
+import dev.runbook.engine.controller.runs.PreviousRun;
+import dev.runbook.engine.controller.runs.RunResult;
 import dev.runbook.engine.controller.stages.StageDriver;
+import dev.runbook.engine.controller.takeover.RecoveryRequest;
 import dev.runbook.engine.controller.testing.LocalShellsTestBase;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.runtime.execute.RunOutcome;
+import dev.runbook.engine.runtime.execute.UnknownOutcomeAction;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.planfile.SavedPlan;
 import dev.runbook.engine.runtime.planfile.SavedPlanFile;
@@ -30,6 +34,8 @@ class RepeatedReadsTest extends LocalShellsTestBase {
     private static final String PLAY = "- hosts: a\n  tasks:\n";
     private static final String FIND = "  - {find: {paths: DIR/data}, register: found}\n";
     private static final String GUARDED = "  - {shell: echo erased >DIR/out, when: found.matched == 1}\n";
+
+    private static final String STOP = "  - shell: test -e DIR/ready\n";
 
     private Map<String, String> environment = Map.of();
 
@@ -76,9 +82,21 @@ class RepeatedReadsTest extends LocalShellsTestBase {
     }
 
     private RunOutcome applySaved(String text) throws Exception {
+        return runSaved(text).outcome();
+    }
+
+    private RunOutcome resumeAllowing(PreviousRun run, String code, UnknownOutcomeAction.UserDecision... decisions)
+            throws Exception {
+        run.setAllowedProblems(List.of(code));
+        try (var fleet = engine.connect(run, createRequest(), problems::addAll).orElseThrow()) {
+            return engine.resume(run, fleet, List.of(decisions), listener).outcome();
+        }
+    }
+
+    private RunResult runSaved(String text) throws Exception {
         var read = (SavedPlanFile.ParseResult.ParsedPlan) SavedPlanFile.read(engine.catalog(), "plan", text);
         try (var plan = (PlanResult.PreparedPlan) engine.plan(read.saved(), createRequest(), problems::addAll)) {
-            return engine.apply(plan, listener).outcome();
+            return engine.apply(plan, listener);
         }
     }
 
@@ -342,5 +360,126 @@ class RepeatedReadsTest extends LocalShellsTestBase {
 
         assertThat(resume(run)).isInstanceOf(RunOutcome.SuccessOutcome.class);
         assertThat(directory.resolve("out")).exists();
+    }
+
+    @Test
+    void resumeRepeatsTheReadsOfASavedPlanAfterEachStop() throws Exception {
+        extraVariables.add(new RunbookLoadRequest.InputArgument("count=1", "-e"));
+        var run = runSaved(save(FIND + STOP + GUARDED.replace("1", "count | int")))
+                .run();
+        extraVariables.clear();
+        assertThat(resume(run)).isInstanceOf(RunOutcome.StoppedOutcome.class);
+        Files.createFile(directory.resolve("ready"));
+        changeFiles();
+
+        assertThat(resume(run).toString()).contains("since the run stopped", "allow=read-changed");
+        assertThat(directory.resolve("out")).doesNotExist();
+
+        Files.delete(directory.resolve("data/new.yml"));
+        assertThat(resume(run)).isInstanceOf(RunOutcome.SuccessOutcome.class);
+        assertThat(engine.store().readsPath(run)).doesNotExist();
+    }
+
+    @Test
+    void resumeOnAnotherMachineRefusesAGuardedTask() throws Exception {
+        var id = apply(PLAY + FIND + STOP + GUARDED).run();
+        Files.createFile(directory.resolve("ready"));
+        var run = takeOver(id, RecoveryRequest.Purpose.RESUME);
+
+        assertThatThrownBy(() -> resumeAllowing(run, "read-changed")).hasMessageContaining("cannot repeat the reads");
+        assertThat(directory.resolve("out")).doesNotExist();
+        var repeat = new UnknownOutcomeAction.UserDecision(0, "a", false);
+        assertThat(resumeAllowing(run, "read-not-repeated", repeat)).isInstanceOf(RunOutcome.SuccessOutcome.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "  - {command: 'true', register: first}\n" + FIND + STOP
+                        + "  - {shell: echo >DIR/out, when: first.rc == 0 and found.matched == 1}",
+                FIND + "  - {shell: test -e DIR/ready, register: last}\n"
+                        + "  - {shell: echo >DIR/out, when: last.rc == 0 and isAlone, vars: {isAlone: '{{ found.matched == 1 }}'}}",
+                "  - {command: 'true', register: first}\n  - {find: {paths: 'DIR/data{{ first.stdout }}'}, register: found}\n"
+                        + STOP + GUARDED,
+                "  - {find: {paths: DIR/data}, register: found, delegate_to: b}\n" + STOP + GUARDED,
+                "  - {command: {argv: [test, -e, DIR/data/new.yml], read_only: true, ok_codes: [0, 1]}, register: seen}\n"
+                        + "  - shell: 'true'\n" + STOP + "  - {shell: echo >DIR/out, when: seen.rc == 1}"
+            })
+    void resumeRepeatsAReadThatNoForecastCanJudge(String tasks) throws Exception {
+        var run = apply(PLAY + tasks).run();
+        assertThat(resume(run)).isInstanceOf(RunOutcome.StoppedOutcome.class);
+        Files.createFile(directory.resolve("ready"));
+        Files.createFile(directory.resolve("data/new.yml"));
+
+        assertThat(resume(run).toString()).contains("allow=read-changed");
+        assertThat(directory.resolve("out")).doesNotExist();
+        assertThat(resumeAllowing(engine.findRun(run), "read-changed")).isInstanceOf(RunOutcome.SuccessOutcome.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "  - {command: 'true', register: first}\n  - debug: {var: first.rc}\n"})
+    void resumeRepeatsTheReadOfALaterStageWithoutTheAnswersOfTheStop(String boundary) throws Exception {
+        var run = apply(PLAY + "  - shell: 'true'\n" + boundary + FIND + STOP + GUARDED)
+                .run();
+        Files.delete(engine.store().readsPath(run));
+        Files.createFile(directory.resolve("ready"));
+        changeFiles();
+        assertThat(resume(run).toString()).contains("allow=read-changed");
+
+        Files.delete(directory.resolve("data/new.yml"));
+        assertThat(resume(run)).isInstanceOf(RunOutcome.SuccessOutcome.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                STOP + "  - {shell: echo >DIR/out, when: seen.stdout == 'old.yml'}",
+                "  - set_fact: {files: '{{ seen.stdout_lines }}'}\n" + STOP
+                        + "  - {shell: echo >DIR/out, loop: '{{ files }}'}",
+                "  - assert: {that: seen.stdout == 'old.yml'}\n" + STOP + "  - shell: echo >DIR/out"
+            })
+    void resumeRefusesAGuardThatIsACommand(String tasks) throws Exception {
+        var run = apply(PLAY + "  - {command: ls DIR/data, register: seen, changed_when: false}\n" + tasks)
+                .run();
+        Files.createFile(directory.resolve("ready"));
+
+        assertThat(resume(run).toString()).contains("allow=read-not-repeated");
+        assertThat(directory.resolve("out")).doesNotExist();
+        assertThat(resumeAllowing(engine.findRun(run), "read-not-repeated"))
+                .isInstanceOf(RunOutcome.SuccessOutcome.class);
+    }
+
+    @Test
+    void resumeKeepsACommandResultThatGuardsNoRemainingTask() throws Exception {
+        var run = apply(PLAY + """
+                  - {command: ls DIR/data, register: seen, changed_when: false}
+                  - {shell: 'true', when: seen.stdout != ''}
+                  - {shell: 'true', when: seen.stdout == ''}
+                """ + STOP + "  - shell: echo {{ seen.stdout }} >DIR/out")
+                .run();
+        Files.createFile(directory.resolve("ready"));
+
+        assertThat(resume(run)).isInstanceOf(RunOutcome.SuccessOutcome.class);
+        assertThat(directory.resolve("out")).hasContent("old.yml");
+    }
+
+    @Test
+    void nextRunTakesOverTheHandlerOfASavedPlan() throws Exception {
+        var tasks = "  - {copy: {dest: DIR/conf, content: x}, notify: Reload}\n" + STOP
+                + "  - {copy: {dest: DIR/other, content: x}, notify: Index, when: false}\n"
+                + "  handlers: [{name: Reload, shell: echo reload >>DIR/out}, {name: Index, shell: echo index >>DIR/out}]";
+        assertThat(applySaved(save(tasks))).isInstanceOf(RunOutcome.StoppedOutcome.class);
+        Files.createFile(directory.resolve("ready"));
+
+        assertThat(applySaved(save(tasks))).isInstanceOf(RunOutcome.SuccessOutcome.class);
+        assertThat(directory.resolve("out")).hasContent("reload");
+    }
+
+    @Test
+    void resumeRefusesAGuardWhoseOutputIsHidden() throws Exception {
+        var run = apply(PLAY + FIND.replace("register", "no_log: true, register") + STOP + GUARDED)
+                .run();
+
+        assertThat(resume(run).toString()).contains("allow=read-not-repeated");
     }
 }

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Edits the sources of a playbook that has stopped on two hosts, and resumes its run. */
 @Tag("slow")
@@ -65,15 +66,14 @@ class CorrectedPlaybookTest {
                 - {name: Old, command: LOG old}
                 """);
         var newPlan = cli.run("plan", path("site.yml"), "-i", inventory);
-        assertThat(newPlan.toString())
-                .contains("run " + run + " has stopped", "again: \"Migrate\"", "\"Reload\" on a, b");
+        assertThat(newPlan.toString()).contains("run " + run + " has stopped", "again: \"Migrate\"");
         edit("site.yml", "- {name: Mark", "- {name: Prepare, command: LOG prepare}\n    - {name: Mark");
         edit("site.yml", "bad", "good");
         edit("site.yml", "{name: Old, command: LOG old}", "{name: New, command: \"LOG new{{ migration.rc }}\"}");
         edit("site.yml", "LOG reload", "LOG restart");
 
         assertThat(cli.run("resume", run).exitCode()).isEqualTo(ExitCode.BAD_INPUT.number());
-        var result = resume().expect(ExitCode.DONE);
+        var result = resumeAllowing("task-late");
 
         assertThat(result.stdout()).contains("task \"Mark\" has finished on a in its earlier form", "failed=0");
         assertThat(log("a")).isEqualTo("migrate mark prepare new0 restart");
@@ -122,7 +122,7 @@ class CorrectedPlaybookTest {
         var original = Files.readString(directory.resolve("site.yml"));
 
         assertThat(resume("-e", "port=81").expect(ExitCode.BAD_INPUT).stderr())
-                .contains("task \"First\" has finished on a, b, but would now do something else", "\"Reload\" is due");
+                .contains("task \"First\" has finished on a, b, but would now do something else");
         edit("site.yml", "- {name: Second, command: LOG second}", "");
         assertThat(resume().expect(ExitCode.BAD_INPUT).stderr())
                 .contains("\"Second\" has finished on a, b, but would no longer");
@@ -173,7 +173,7 @@ class CorrectedPlaybookTest {
         Files.createFile(hosts.resolve("a", "/srv/ready"));
         Files.createFile(hosts.resolve("b", "/srv/ready"));
 
-        resume().expect(ExitCode.DONE);
+        resumeAllowing("always-has-run");
 
         for (var file : List.of("tls/crt", "ca", "key")) {
             assertThat(hosts.resolve("b", "/srv/" + file)).hasContent("second");
@@ -372,7 +372,7 @@ class CorrectedPlaybookTest {
                     - {name: Prepare, command: LOG prepare}
                     - {name: Fetch""");
 
-        assertThat(resume().expect(ExitCode.DONE).stdout())
+        assertThat(resumeAllowing("removal-omitted,task-late,file-rewritten").stdout())
                 .contains(
                         "\"Empty\" is left out on a, b,",
                         "\"Clear\" is left out on a,",
@@ -405,6 +405,27 @@ class CorrectedPlaybookTest {
         resume().expect(ExitCode.DONE);
 
         assertThat(log("a") + ", " + log("b")).isEqualTo("mark last new reload, mark last new reload");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{debug: {msg: x}}", "{lineinfile: {path: /srv/conf, line: extra}}"})
+    void refusesToEraseWhatAScriptHasAppended(String later) throws IOException {
+        stop("", """
+                - {name: Configure, copy: {dest: /srv/conf, content: "{{ port }}\\n"}}
+                - {name: Append, shell: "cd /srv; echo key >>conf"}
+                - %s
+                - {name: Mark, command: "LOG mark bad HOST"}
+                """.formatted(later));
+
+        assertThat(resume("-e", "port=81").expect(ExitCode.BAD_INPUT).stderr())
+                .contains("\"Configure\" would overwrite a file on a, b", "-e port=81 -e allow=file-rewritten");
+        assertThat(hosts.resolve("a", "/srv/conf")).content().startsWith("80\nkey");
+    }
+
+    /** Requires that a resume is refused, and names exactly the codes with which it then succeeds. */
+    private CliResult resumeAllowing(String codes) {
+        assertThat(resume().expect(ExitCode.BAD_INPUT).stderr()).contains("-e allow=" + codes + "`");
+        return resume("-e", "allow=" + codes).expect(ExitCode.DONE);
     }
 
     private void stop(String keywords, String tasks) throws IOException {

@@ -194,17 +194,17 @@ final class FailingRun implements AutoCloseable {
 
     /** Resumes the run, which must end like Ansible's run without a fault. */
     void resume(AnsibleRun reference) throws IOException, InterruptedException {
-        var result = run("resume", runId);
+        var result = resumeWithConsent(List.of());
         // Only an `always` section starts this unit, and a resume within its block then needs the operator's consent.
         if (result.exitCode() != ExitCode.DONE.number()
                 && result.toString().contains("expect agent.service to be stopped")) {
-            result = run("resume", runId, "-e", "allow=unit-running");
+            result = resumeWithConsent(List.of("unit-running"));
         }
         if (result.exitCode() != ExitCode.DONE.number() && result.toString().contains("`dpkg --configure -a`")) {
             for (var host : failure.fault().hosts()) {
                 hosts.configurePackages(host);
             }
-            result = run("resume", runId);
+            result = resumeWithConsent(List.of());
         }
         checkStatus(result, List.of(ExitCode.DONE));
         checkHostsAfterSuccess(reference);
@@ -224,7 +224,7 @@ final class FailingRun implements AutoCloseable {
 
     /** Resumes the run. If it asks whether a command has completed, looks that up on the host and answers. */
     private CliResult resumeAfterKill() throws IOException {
-        var result = run("resume", runId);
+        var result = resumeWithConsent(List.of());
         var answers = new ArrayList<String>();
         for (var question : UNKNOWN_OUTCOME.matcher(result.stdout()).results().toList()) {
             for (var host : question.group(1).split(", ", -1)) {
@@ -235,8 +235,25 @@ final class FailingRun implements AutoCloseable {
         if (answers.isEmpty()) {
             return result;
         }
-        answers.addAll(0, List.of("resume", runId));
-        return run(answers.toArray(String[]::new));
+        return resumeWithConsent(List.of(), answers.toArray(String[]::new));
+    }
+
+    /** Accepts the refusals that do not depend on the hosts, one at a time and only after the resume has named them. */
+    private CliResult resumeWithConsent(List<String> accepted, String... options) throws IOException {
+        var arguments = new ArrayList<>(List.of("resume", runId));
+        arguments.addAll(List.of(options));
+        if (!accepted.isEmpty()) {
+            arguments.addAll(List.of("-e", "allow=" + String.join(",", accepted)));
+        }
+        var result = run(arguments.toArray(String[]::new));
+        for (var code : List.of("always-has-run", "read-not-repeated")) {
+            if (!accepted.contains(code) && result.toString().contains(code)) {
+                var more = new ArrayList<>(accepted);
+                more.add(code);
+                return resumeWithConsent(more, options);
+            }
+        }
+        return result;
     }
 
     private void checkHostsAfterFailure() throws IOException {

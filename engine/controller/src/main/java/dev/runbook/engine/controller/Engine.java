@@ -35,6 +35,7 @@ import dev.runbook.engine.controller.runs.RunResult;
 import dev.runbook.engine.controller.runs.RunSecrets;
 import dev.runbook.engine.controller.runs.SupersededRunTracker;
 import dev.runbook.engine.controller.stages.Correction;
+import dev.runbook.engine.controller.stages.ReadGuard;
 import dev.runbook.engine.controller.stages.StageDriver;
 import dev.runbook.engine.controller.store.HiddenText;
 import dev.runbook.engine.controller.store.RunIdentityGenerator;
@@ -244,6 +245,7 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
             executor.setOutageGuard(check.createOutageGuard());
             var outcome = lock.adjustForTakeover(executor.applyStages(first, prepared.call(), check));
             prepared.driver().ifPresent(driver -> driver.observeStop(outcome));
+            prepared.savedDecisions().ifPresent(saved -> saved.observeStop(outcome));
             deleteUnusableResults(run, events);
             var unfinishedRuns =
                     events.isEmpty() ? List.<String>of() : superseded.recordEndOf(PreviousRun.of(run, events));
@@ -604,19 +606,25 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
 
     /** Restores the interpreter and the secrets of a run with stages. A failure never prevents a rollback. */
     private StageSource replayStages(PreviousRun run, boolean goesForward) throws UsageException {
-        if (run.state().resultsLength() == 0) {
+        boolean hasResults = run.state().resultsLength() > 0;
+        if (!hasResults && !goesForward) {
             return StageSource.NONE;
         }
         try {
-            var driver = StageDriver.replay(context(), run, run.inventory());
+            var driver = hasResults
+                    ? StageDriver.replay(context(), run, run.inventory())
+                    : StageDriver.reloadSavedPlan(context(), run);
             run.setSecrets(run.secrets().with(driver.secrets()));
             return driver;
         } catch (ReplayException e) {
             var reason = String.valueOf(e.getMessage());
             if (goesForward) {
-                run.requireResumableWithoutResults(reason, SuggestedCommand.of("rollback", run.runId()));
+                if (hasResults) {
+                    run.requireResumableWithoutResults(reason, SuggestedCommand.of("rollback", run.runId()));
+                }
+                ReadGuard.requireNoGuardedSteps(run, reason);
             }
-            return StageSource.unavailable(reason);
+            return hasResults ? StageSource.unavailable(reason) : StageSource.NONE;
         }
     }
 
@@ -694,7 +702,7 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
                 executor.setOutageGuard(createOutageGuard(run, listener));
                 if (source instanceof StageDriver driver) {
                     driver.attach(fleet, run.startEvent().call(), run.secrets(), interrupt, listener);
-                    driver.setAllowedProblems(run.allowedProblems());
+                    driver.setResumeOptions(run.resumeOptions());
                 }
                 store.findUntrustedPlanDigest(id).ifPresent(executor::requireStoredPlan);
                 var outcome = lock.adjustForTakeover(operation.apply(executor));

@@ -5,6 +5,7 @@ import dev.runbook.engine.interpreter.run.PlaybookRun;
 import dev.runbook.engine.interpreter.stage.Forecast;
 import dev.runbook.engine.interpreter.stage.HostReader;
 import dev.runbook.engine.interpreter.stage.HostReads;
+import dev.runbook.engine.interpreter.stage.InheritedHandlers;
 import dev.runbook.engine.interpreter.stage.Progress;
 import dev.runbook.engine.interpreter.stage.Stages;
 import dev.runbook.engine.interpreter.stage.StepResult;
@@ -49,6 +50,17 @@ public final class Interpreter implements AutoCloseable {
             RunbookLoadResult.LoadedRunbook loaded,
             HostReader reader,
             RunIdentity run) {
+        this(catalog, request, loaded, reader, run, new InheritedHandlers(Map.of()));
+    }
+
+    /** Creates an interpreter that also runs the handlers that earlier runs have left due. */
+    public Interpreter(
+            Catalog catalog,
+            RunbookLoadRequest request,
+            RunbookLoadResult.LoadedRunbook loaded,
+            HostReader reader,
+            RunIdentity run,
+            InheritedHandlers inherited) {
         source = new PlaybookRun.Source(
                 catalog,
                 request,
@@ -57,7 +69,8 @@ public final class Interpreter implements AutoCloseable {
                 hosts -> taskListener.accept(hosts),
                 new HostReads.FirstStage(),
                 new HashMap<>(),
-                new HashSet<>());
+                new HashSet<>(),
+                inherited);
         thread = Thread.ofPlatform()
                 .name("interpreter")
                 .daemon()

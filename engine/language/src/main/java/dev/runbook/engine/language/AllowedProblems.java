@@ -21,8 +21,37 @@ public final class AllowedProblems {
     /** The code of a value that has changed since a task read it. Only a resume accepts this code. */
     public static final String READ_CHANGED = "read-changed";
 
+    /** The code of a read that guards a remaining task, and that a resume cannot repeat. */
+    public static final String READ_NOT_REPEATED = "read-not-repeated";
+
+    /** The code of a resume within a block whose {@code always} section has already made a change. */
+    public static final String ALWAYS_HAS_RUN = "always-has-run";
+
+    /** The code of a correction that writes a file again which a finished command has used or changed. */
+    public static final String FILE_REWRITTEN = "file-rewritten";
+
+    /** The code of a correction that must leave out a removal. */
+    public static final String REMOVAL_OMITTED = "removal-omitted";
+
+    /** The code of a correction whose new command would follow a task that it is meant to precede. */
+    public static final String TASK_LATE = "task-late";
+
+    /** The code of a handler that an earlier run has left due, and that a new run would not execute. */
+    public static final String HANDLER_DUE = "handler-due";
+
     /** The code of a host whose sudo records confidential data. Every run and every resume accepts this code. */
     public static final String SUDO_IO_LOG = "sudo-io-log";
+
+    /** The codes that a resume accepts. */
+    public static final List<String> FOR_RESUME = List.of(
+            UNIT_RUNNING,
+            READ_CHANGED,
+            READ_NOT_REPEATED,
+            ALWAYS_HAS_RUN,
+            FILE_REWRITTEN,
+            REMOVAL_OMITTED,
+            TASK_LATE,
+            SUDO_IO_LOG);
 
     public static final String NAME = "allow";
 
@@ -48,7 +77,7 @@ public final class AllowedProblems {
     static boolean isForEngine(String name, ProvidedValue provided) {
         return name.equals(NAME)
                 && !listCodes(provided).isEmpty()
-                && Arrays.asList(LOGIN_CLOSED, SUDO_IO_LOG).containsAll(listCodes(provided));
+                && Arrays.asList(LOGIN_CLOSED, SUDO_IO_LOG, HANDLER_DUE).containsAll(listCodes(provided));
     }
 
     /** Returns whether an argument sets {@link #NAME} only for the engine, and so must not set a playbook's variable. */

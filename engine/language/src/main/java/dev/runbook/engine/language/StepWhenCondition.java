@@ -79,16 +79,24 @@ public sealed interface StepWhenCondition {
      * The condition of an Ansible task, which has already been evaluated.
      *
      * @param origin empty for a step of a runbook
+     * @param guards the reading tasks whose results may decide whether the task runs
      */
     record TaskCondition(
-            Map<String, HostTask> hosts, Optional<TaskOrigin> origin, boolean isHandler, Set<StepExecutionRole> roles)
+            Map<String, HostTask> hosts,
+            Optional<TaskOrigin> origin,
+            boolean isHandler,
+            Set<StepExecutionRole> roles,
+            Set<TaskOrigin> guards)
             implements StepWhenCondition {
+        /** The role of a step that has guards, or a check of {@code creates} or {@code removes}. */
+        public static final StepExecutionRole GUARDED = new StepExecutionRole("GUARDED");
+
         public TaskCondition(Map<String, HostTask> hosts, Optional<TaskOrigin> origin) {
-            this(hosts, origin, false, Set.of());
+            this(hosts, origin, false, Set.of(), Set.of());
         }
 
         public TaskCondition withHosts(Map<String, HostTask> other) {
-            return new TaskCondition(other, origin, isHandler, roles);
+            return new TaskCondition(other, origin, isHandler, roles, guards);
         }
 
         /** A condition on planned outputs, with the values that its variables had when the interpreter reached it. */

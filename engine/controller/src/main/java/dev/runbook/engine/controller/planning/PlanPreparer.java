@@ -11,6 +11,7 @@ import dev.runbook.engine.controller.facts.HostFactGatherer;
 import dev.runbook.engine.controller.finallysection.FinallySectionPlanner;
 import dev.runbook.engine.controller.hosts.SimulatedNodeFactory;
 import dev.runbook.engine.controller.plugins.PluginUsage;
+import dev.runbook.engine.controller.runs.LeftoverHandlers;
 import dev.runbook.engine.controller.runs.LocalFileHash;
 import dev.runbook.engine.controller.runs.RecordedArguments;
 import dev.runbook.engine.controller.runs.RunSecrets;
@@ -22,6 +23,7 @@ import dev.runbook.engine.controller.store.RunIdentityGenerator;
 import dev.runbook.engine.formats.text.Secrets;
 import dev.runbook.engine.interpreter.Interpreter;
 import dev.runbook.engine.interpreter.stage.Forecast;
+import dev.runbook.engine.interpreter.stage.InheritedHandlers;
 import dev.runbook.engine.interpreter.stage.Progress;
 import dev.runbook.engine.language.PrerequisiteRunbook;
 import dev.runbook.engine.language.RunbookLoadRequest;
@@ -69,6 +71,7 @@ public final class PlanPreparer {
     private final FilePrefetch prefetch = new FilePrefetch();
     private final HostFactGatherer hostFacts = new HostFactGatherer();
     private ExcludedHosts excluded = ExcludedHosts.NONE;
+    private InheritedHandlers inherited = new InheritedHandlers(Map.of());
 
     /** Creates a preparer. If the caller {@code appliesPlan}, the run waits for the excluded hosts instead of the plan. */
     public PlanPreparer(
@@ -144,8 +147,16 @@ public final class PlanPreparer {
         }
         // The interpreter lints the typed steps that it reaches.
         var lint = new Linter.LintResult(List.of(), List.of());
+        inherited = new InheritedHandlers(LeftoverHandlers.find(engine.store(), request.runbook(), request));
         var driver = new StageDriver(
-                engine, request, loaded, run, hostFacts, listener.isProbeExecutionAllowed(), new ResultsFile());
+                engine,
+                request,
+                loaded,
+                run,
+                hostFacts,
+                listener.isProbeExecutionAllowed(),
+                new ResultsFile(),
+                inherited);
         driver.setTaskListener(planningProgress::onTaskEvaluated);
         PlanResult result = null;
         try {
@@ -367,7 +378,9 @@ public final class PlanPreparer {
                                 files.listDigests());
             }
             var sessions = new SessionCheck(fleet);
-            var refusals = sessions.findRefusals(plan);
+            var refusals = new ArrayList<>(sessions.findRefusals(plan));
+            LeftoverHandlers.findDropped(inherited, fleet.nodes().keySet(), request, loaded)
+                    .ifPresent(refusals::add);
             if (!refusals.isEmpty()) {
                 return new PlanResult.PreflightFailure(refusals);
             }

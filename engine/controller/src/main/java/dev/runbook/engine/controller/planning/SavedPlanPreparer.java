@@ -8,6 +8,7 @@ import dev.runbook.engine.controller.context.EngineContext;
 import dev.runbook.engine.controller.hosts.SimulatedNodeFactory;
 import dev.runbook.engine.controller.retention.RunRetention;
 import dev.runbook.engine.controller.retention.SeriesEntry;
+import dev.runbook.engine.controller.runs.LeftoverHandlers;
 import dev.runbook.engine.controller.runs.LocalFileHash;
 import dev.runbook.engine.controller.runs.RecordedArguments;
 import dev.runbook.engine.controller.runs.ReplayException;
@@ -30,6 +31,7 @@ import dev.runbook.engine.runtime.planfile.StalePlanCheck;
 import dev.runbook.engine.transport.LocalFileReader;
 import dev.runbook.engine.transport.NodeSet;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -104,6 +106,7 @@ public record SavedPlanPreparer(EngineContext engine, PlanListener listener) {
         } catch (ReplayException e) {
             // Arguments that nothing compares with the plan must not be ignored.
             if (saved.evaluation().get().needsSources()
+                    || hasDueHandlers(saved, request)
                     || (saved.lacksArguments() && SavedDecisions.hasArguments(request))) {
                 throw new UsageException(
                         Problem.onCommandLine(
@@ -113,6 +116,11 @@ public record SavedPlanPreparer(EngineContext engine, PlanListener listener) {
             }
             return Optional.empty();
         }
+    }
+
+    private boolean hasDueHandlers(SavedPlan saved, RunbookLoadRequest request) throws UsageException {
+        return LeftoverHandlers.find(engine.store(), Path.of(saved.call().runbookFile()), request).values().stream()
+                .anyMatch(hosts -> !Collections.disjoint(hosts, saved.plan().hosts()));
     }
 
     private PlanResult checkHosts(

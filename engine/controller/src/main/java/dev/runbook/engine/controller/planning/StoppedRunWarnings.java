@@ -59,33 +59,20 @@ record StoppedRunWarnings(RunStore store, Plan plan, RunEvent.RunInvocation call
     }
 
     private Optional<Problem> describe(String run, RunState state, Set<String> hosts) {
-        var parts = new ArrayList<String>();
         var commands = listRepeatedCommands(state, hosts);
-        if (!commands.isEmpty()) {
-            parts.add("These commands have finished in that run, and will run again: " + String.join("; ", commands));
-        }
-        var handlers = new ArrayList<String>();
-        state.failures().dueHandlers().forEach((handler, notified) -> {
-            var affected = notified.stream().filter(hosts::contains).toList();
-            if (!affected.isEmpty()) {
-                handlers.add("\"" + handler + "\" on " + String.join(", ", affected));
-            }
-        });
-        if (!handlers.isEmpty()) {
-            parts.add("These handlers are still due, and run only if a task notifies them again: "
-                    + String.join("; ", handlers));
-        }
-        if (parts.isEmpty()) {
+        if (commands.isEmpty()) {
             return Optional.empty();
         }
         var hint = state.canResumeAfterStop()
-                ? "check that the commands are safe to repeat, and do the work of the handlers by hand. If no later run has changed the hosts, "
+                ? "check that the commands are safe to repeat. If no later run has changed the hosts, "
                         + SuggestedCommand.of("resume", run).inBackticks()
                         + " continues that run instead, also after a fix of the failed task"
-                : "check that the commands are safe to repeat, and do the work of the handlers by hand";
+                : "check that the commands are safe to repeat";
         return Optional.of(Problem.onCommandLine(
                         "stopped-run",
-                        "run " + run + " has stopped on " + String.join(", ", hosts) + ". " + String.join(". ", parts),
+                        "run " + run + " has stopped on " + String.join(", ", hosts)
+                                + ". These commands have finished in that run, and will run again: "
+                                + String.join("; ", commands),
                         hint)
                 .asWarning());
     }

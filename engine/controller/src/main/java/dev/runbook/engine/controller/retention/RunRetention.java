@@ -2,6 +2,7 @@ package dev.runbook.engine.controller.retention;
 
 import dev.runbook.api.model.Sha256;
 import dev.runbook.engine.controller.caller.UsageException;
+import dev.runbook.engine.controller.runs.LeftoverHandlers;
 import dev.runbook.engine.controller.runs.PreviousRun;
 import dev.runbook.engine.controller.runs.RecoveryStrategy;
 import dev.runbook.engine.controller.runs.RunResult;
@@ -111,7 +112,9 @@ public record RunRetention(Catalog catalog, RunStore store, Clock clock) {
                             entry.findExpiredRuns(earlier));
         });
         // The journal says where the data went, and `runs clean` needs the journal to remove the data.
-        if (records.values().stream().noneMatch(RetentionRecords::holdsMovedData) && !run.needsResults()) {
+        if (records.values().stream().noneMatch(RetentionRecords::holdsMovedData)
+                && !run.needsResults()
+                && LeftoverHandlers.listDue(run.events()).isEmpty()) {
             addOnController(run, overall);
         }
     }

@@ -3,6 +3,7 @@ package dev.runbook.engine.controller.runs;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.RunCommandAction;
+import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.StepExecutionRole;
@@ -19,9 +20,9 @@ import dev.runbook.engine.formats.text.Secrets;
 import dev.runbook.engine.language.AllowedProblems;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.catalog.Catalog;
+import dev.runbook.engine.language.inventory.InventoryLoader;
 import dev.runbook.engine.language.inventory.SecretResolver;
 import dev.runbook.engine.runtime.execute.LocalPathRewriter;
-import dev.runbook.engine.runtime.execute.RemainingChanges;
 import dev.runbook.engine.runtime.execute.RevertScheduler;
 import dev.runbook.engine.runtime.execute.RunDecision;
 import dev.runbook.engine.runtime.execute.RunOwnershipTransfer;
@@ -32,6 +33,7 @@ import dev.runbook.engine.runtime.journal.RollbackObstacle;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState;
+import dev.runbook.engine.runtime.plan.Planner;
 import dev.runbook.engine.transport.NodeLockRequest;
 import dev.runbook.engine.transport.OnlyCopyMarker;
 import java.io.IOException;
@@ -62,6 +64,7 @@ public final class PreviousRun {
     private boolean filesChecked;
 
     private List<String> allowedProblems = List.of();
+    private List<String> printableVariables = List.of();
     private Secrets secrets = Secrets.NONE;
 
     private Optional<RunbookLoadRequest> inventory = Optional.empty();
@@ -155,23 +158,30 @@ public final class PreviousRun {
         return new PreviousRun(id, events, Optional.of(taken.claim()), Optional.of(lock));
     }
 
-    /** Returns a warning for the operator if a resume would rely on checks that it cannot repeat. */
-    public Optional<String> describeStaleResults() {
-        var state = state();
-        if (state.plan().isEmpty() || !goesForward() || isCommitted()) {
-            return Optional.empty();
+    /** Throws if the run would continue within a block whose {@code always} section may have taken back what the block needs. */
+    public void requireNoChangeByAlways() throws UsageException {
+        if (!state().isStopped() || allowedProblems.contains(AllowedProblems.ALWAYS_HAS_RUN)) {
+            return;
         }
-        var steps = StaleCheckFinder.findStaleResults(state.plan().get(), state).stream()
+        var tasks = plan()
+                .steps()
+                .subList(plan().countForwardSteps(), plan().steps().size())
+                .stream()
+                .filter(step -> !step.roles().contains(Planner.HANDLER)
+                        && state().steps().containsKey(step.index())
+                        && state().getStep(step.index())
+                                .hasActionOnAnyHost((action, status) -> action.changesHostState() && status.hasBegun()))
                 .map(RunPlan.Step::describe)
+                .distinct()
                 .toList();
-        if (steps.isEmpty()) {
-            return Optional.empty();
+        if (!tasks.isEmpty()) {
+            throw new UsageException(Problem.onCommandLine(
+                    AllowedProblems.ALWAYS_HAS_RUN,
+                    "run " + id + " would continue within a block whose `always` section has already run: "
+                            + String.join(", ", tasks),
+                    "if the block needs something that the section has taken back, such as a mount, restore that first. Then run "
+                            + resumeOptions().suggestAllowing(AllowedProblems.ALWAYS_HAS_RUN)));
         }
-        return Optional.of(
-                "warning: these checks do not run again, and the remaining steps use their results from before the pause: "
-                        + String.join(", ", steps)
-                        + ". If those results may be out of date, "
-                        + (hasEnded() ? "start a new run instead." : "roll back the run and start a new one."));
     }
 
     /**
@@ -316,8 +326,7 @@ public final class PreviousRun {
 
     private String describeAlternativeToResume(SuggestedCommand rollback) {
         if (state().isStopped()) {
-            return ". Otherwise, apply the runbook again if its commands are safe to repeat"
-                    + RemainingChanges.describeHandlersThatNewRunOmits(state());
+            return ". Otherwise, apply the runbook again if its commands are safe to repeat";
         }
         return (RollbackObstacle.find(state()).isPresent()
                         ? ". To end the run instead, run "
@@ -344,8 +353,10 @@ public final class PreviousRun {
 
     /** Deletes the private files that the run no longer needs, because they can hold secrets. */
     public void deleteUnneededResults(RunStore store) throws IOException {
-        if (Files.exists(store.resultsPath(id)) && !needsResults()) {
+        if (!canContinue()) {
             Files.deleteIfExists(store.readsPath(id));
+        }
+        if (Files.exists(store.resultsPath(id)) && !needsResults()) {
             Files.delete(store.resultsPath(id));
         }
         if (Files.exists(store.hiddenTextPath(id)) && !canContinue()) {
@@ -442,6 +453,21 @@ public final class PreviousRun {
 
     public List<String> allowedProblems() {
         return allowedProblems;
+    }
+
+    /** Notes the arguments of {@code -e}, which a suggested resume must repeat. */
+    public void setVariables(RunbookLoadRequest given, boolean isPlaybook) {
+        printableVariables = RecordedArguments.listPrintableVariables(given, /* mayBeSecretInputs= */ !isPlaybook);
+    }
+
+    public ResumeOptions resumeOptions() {
+        var inventories = began.call().inventories().stream()
+                .filter(path -> !InventoryLoader.isVariablesDirectory(Path.of(path)))
+                .toList();
+        var newRun = SuggestedCommand.of("apply", began.call().runbookFile())
+                .withInventories(inventories)
+                .with(new RecordedArguments(began.call().inputs()).listSelectionOptions());
+        return new ResumeOptions(id, allowedProblems, printableVariables, newRun);
     }
 
     public Optional<RunLock> lock() {

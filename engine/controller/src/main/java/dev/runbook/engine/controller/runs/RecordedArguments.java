@@ -1,5 +1,6 @@
 package dev.runbook.engine.controller.runs;
 
+import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.engine.formats.text.Durations;
 import dev.runbook.engine.interpreter.Interpreter;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -174,6 +176,32 @@ public record RecordedArguments(Map<String, String> values) {
         var remaining = new LinkedHashMap<>(values);
         remaining.keySet().removeAll(LOGIN_OPTIONS.keySet());
         return remaining;
+    }
+
+    /**
+     * Returns the arguments of {@code -e} for a suggested command, without {@code allow}. A possible secret is a placeholder.
+     *
+     * @param mayBeSecretInputs whether any name may be that of a secret
+     */
+    public static List<String> listPrintableVariables(RunbookLoadRequest request, boolean mayBeSecretInputs) {
+        return request.values().stream()
+                .filter(value -> !value.equals(Interpreter.ESCALATION)
+                        && !AllowedProblems.isOnlyCodes(value, request.environment()))
+                .map(InputArgument::text)
+                .map(text -> text.startsWith("@") || !(mayBeSecretInputs || hasSecretName(text)) ? text : "@FILE")
+                .toList();
+    }
+
+    private static boolean hasSecretName(String text) {
+        return Stream.of(text.split("\\W+")).anyMatch(SecretMasker::mentionsSecret);
+    }
+
+    /** Returns the options that select the hosts and the tasks of the run, as they are typed. */
+    public List<String> listSelectionOptions() {
+        return Stream.of(RunInvocation.LIMIT, RunInvocation.TAGS, RunInvocation.SKIP_TAGS, RunInvocation.UNREACHABLE)
+                .filter(values::containsKey)
+                .flatMap(option -> Stream.of(option, values.getOrDefault(option, "")))
+                .toList();
     }
 
     public Optional<String> findLimit() {

@@ -8,14 +8,16 @@ import dev.runbook.engine.controller.context.EngineContext;
 import dev.runbook.engine.controller.facts.HostFactGatherer;
 import dev.runbook.engine.controller.runs.PreviousRun;
 import dev.runbook.engine.controller.runs.ReplayException;
+import dev.runbook.engine.controller.runs.ResumeOptions;
 import dev.runbook.engine.interpreter.Interpreter;
 import dev.runbook.engine.interpreter.playbook.PlaybookFiles;
+import dev.runbook.engine.interpreter.stage.HostReader;
 import dev.runbook.engine.interpreter.stage.Progress;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.RunbookLoader;
 import dev.runbook.engine.language.inventory.InventoryFingerprint;
-import dev.runbook.engine.runtime.execute.RemainingChanges;
 import dev.runbook.engine.runtime.execute.StageResults;
+import dev.runbook.engine.runtime.execute.WrittenFileCheck;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.journal.TaskRecord;
@@ -36,6 +38,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -62,6 +65,7 @@ public final class Correction {
      * @param passedChecks the checks of {@code creates} or {@code removes} that the failed task omits, because its command has finished, or may have satisfied the check with a partial effect
      * @param namesBeforeRenaming the names of the earlier tasks, if the failed task no longer has its name
      * @param lastTask the highest number of a task in the journal
+     * @param allowed the codes that the operator has accepted with this correction. It is absent in the file of an older version.
      */
     record Header(
             RunSources sources,
@@ -70,7 +74,8 @@ public final class Correction {
             List<String> passedChecks,
             Set<StageLayout.HostFile> privateFiles,
             Optional<Set<String>> namesBeforeRenaming,
-            int lastTask) {}
+            int lastTask,
+            Optional<List<String>> allowed) {}
 
     /**
      * What a resume with the correction would do.
@@ -93,6 +98,7 @@ public final class Correction {
     private final Set<String> reusedReads = new HashSet<>();
 
     private Set<String> finishedTasks = Set.of();
+    private Map<String, Set<HostReader.Read>> reads = Map.of();
     private final Instant stoppedAt;
     private Optional<Set<String>> namesBeforeRenaming = Optional.empty();
     private RunSources sources;
@@ -120,6 +126,7 @@ public final class Correction {
      */
     public static Optional<Correction> find(EngineContext engine, PreviousRun run, RunbookLoadRequest inventory)
             throws UsageException {
+        run.setVariables(inventory, /* isPlaybook= */ listTasks(run).isPresent());
         var variables = run.listUnneededSecrets();
         var found =
                 run.goesForward() ? load(engine, run, inventory, !variables.isEmpty()) : Optional.<Correction>empty();
@@ -319,6 +326,15 @@ public final class Correction {
         return finishedTasks;
     }
 
+    /** See {@link ResultsFile#listReads}. Known after a {@link #preview}. */
+    Map<String, Set<HostReader.Read>> listReads() {
+        return reads;
+    }
+
+    ResumeOptions options() {
+        return run.resumeOptions();
+    }
+
     /** Names the sources that have changed. */
     public String describeChanges() {
         return String.join(", ", changes);
@@ -340,10 +356,11 @@ public final class Correction {
     }
 
     /** Returns empty after finding that the failed task has been renamed, which requires another evaluation. */
-    private Optional<Preview> evaluate(ResultsFile file, NodeSet fleet) {
+    private Optional<Preview> evaluate(ResultsFile file, NodeSet fleet) throws UsageException, IOException {
         var state = run.state();
         var header = createHeader(state, Optional.empty());
-        try (var driver = createDriver(ResultsFile.createPreviewOf(file))) {
+        var results = ResultsFile.createPreviewOf(file);
+        try (var driver = createDriver(results)) {
             var evaluation = driver.startPreview(header, fleet);
             var first = requireStage(evaluation.progress());
             Optional<Plan> plan = Optional.empty();
@@ -397,9 +414,15 @@ public final class Correction {
             if (plan.isEmpty()) {
                 throw new ReplayException(rejection);
             }
+            work.noteChangedFiles(new WrittenFileCheck(fleet, run.runId(), state));
+            var risks = work.describeRisks(options());
+            if (risks.isPresent()) {
+                throw new UsageException(risks.get());
+            }
             recorded.files.keySet().stream().map(Path::of).filter(Files::exists).forEach(read::add);
             sources = driver.describeSources(read, newNames);
             finishedTasks = work.listOmittedTasks();
+            reads = results.listReads();
             return Optional.of(new Preview(plan.get(), List.copyOf(later), work.describeDifferences(_ -> true)));
         } catch (PlaybookHostReader.UnreadableHostException e) {
             throw new ReplayException(
@@ -424,9 +447,9 @@ public final class Correction {
 
     private void requireNoConflicts(Optional<String> conflicts) {
         if (conflicts.isPresent()) {
-            throw new ReplayException(conflicts.get()
-                    + ". Take back those changes to resume, or apply the playbook again if its commands are safe to repeat"
-                    + RemainingChanges.describeHandlersThatNewRunOmits(run.state()));
+            throw new ReplayException(
+                    conflicts.get()
+                            + ". Take back those changes to resume, or apply the playbook again if its commands are safe to repeat");
         }
     }
 
@@ -452,7 +475,15 @@ public final class Correction {
 
     private StageDriver createDriver(ResultsFile results) {
         var loaded = RunSources.requireValid(new RunbookLoader(engine.catalog()).load(request));
-        return new StageDriver(engine, request, loaded, sources.run(), new HostFactGatherer(), false, results);
+        return new StageDriver(
+                engine,
+                request,
+                loaded,
+                sources.run(),
+                new HostFactGatherer(),
+                false,
+                results,
+                sources.toInheritedHandlers());
     }
 
     /** Appends the header after the entries that the journal refers to. */
@@ -477,7 +508,8 @@ public final class Correction {
                 listTasks(run).orElseThrow().stream()
                         .mapToInt(TaskRecord::number)
                         .max()
-                        .orElse(0));
+                        .orElse(0),
+                Optional.of(run.allowedProblems()));
     }
 
     /** Returns the tasks in the journal of a playbook, or empty for a runbook. */

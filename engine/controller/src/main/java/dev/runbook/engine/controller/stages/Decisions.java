@@ -5,8 +5,11 @@ import dev.runbook.api.model.SensitiveString;
 import dev.runbook.engine.interpreter.stage.ActionStep;
 import dev.runbook.engine.interpreter.stage.Forecast;
 import dev.runbook.engine.interpreter.stage.Progress;
+import dev.runbook.engine.language.Step;
 import dev.runbook.engine.language.StepWhenCondition.TaskCondition;
 import dev.runbook.engine.language.TaskOrigin;
+import dev.runbook.engine.runtime.journal.RunPlan;
+import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.planfile.SavedEvaluation.Decision;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,11 +17,55 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** What an evaluation has decided: which tasks have a step on which hosts, and with which arguments. */
 record Decisions(List<Decision> all) {
+    /** A step that may change its host, with the reading tasks that may decide it. */
+    record Guarded(Decision decision, Set<TaskOrigin> guards, boolean isUncertain) {}
+
+    /** Returns the steps with guards that the run has not passed. */
+    static List<Guarded> listGuarded(Progress.Stage first, Forecast forecast, FinishedTasks finished, RunState state) {
+        var all = new ArrayList<Guarded>();
+        for (var step : listSteps(first, forecast)) {
+            if (step.when().orElse(null) instanceof TaskCondition(var hosts, var origin, var _, var _, var guards)) {
+                var task = origin.orElse(
+                        new TaskOrigin(step.name(), step.position().toString()));
+                new TreeMap<>(hosts)
+                        .forEach((host, own) -> all.add(new Guarded(
+                                new Decision(host, task.name(), task.location(), ""),
+                                own.uncertainty().isEmpty() && onlyObserves(step, host) ? Set.of() : guards,
+                                own.uncertainty().isPresent())));
+            }
+        }
+        int remaining = new Decisions(all.stream().map(Guarded::decision).toList())
+                .skipTasks(finished)
+                .all
+                .size();
+        var rest = all.subList(all.size() - remaining, all.size());
+        // The run has skipped the tasks between the last finished step and the next step.
+        var next = state.findNextStep()
+                .flatMap(RunPlan.Step::location)
+                .filter(_ -> !finished.hosts().isEmpty());
+        int from =
+                rest.stream().map(task -> task.decision().location()).toList().indexOf(next.orElse(""));
+        return rest.stream()
+                .skip(Math.max(0, from))
+                .filter(task -> !task.guards().isEmpty())
+                .toList();
+    }
+
+    private static List<Step> listSteps(Progress.Stage first, Forecast forecast) {
+        return Stream.concat(first.runbook().selectedSteps().stream(), forecast.steps().stream())
+                .toList();
+    }
+
+    private static boolean onlyObserves(Step step, String host) {
+        return step.call().findParametersOf(host).orElse(null) instanceof ActionStep.Parameters(var actions)
+                && actions.stream().allMatch(Action::isObservation);
+    }
 
     /** Leaves out the names of steps and the text of messages, which may quote any value. */
     static Decisions of(Progress.Stage first, Forecast forecast, Optional<Map<String, SensitiveString>> secrets) {
@@ -32,18 +79,14 @@ record Decisions(List<Decision> all) {
             Optional<Map<String, SensitiveString>> secrets,
             boolean onlyCertainChanges) {
         var all = new ArrayList<Decision>();
-        for (var step : Stream.concat(first.runbook().selectedSteps().stream(), forecast.steps().stream())
-                .toList()) {
-            if (!(step.when().orElse(null) instanceof TaskCondition(var hosts, var origin, var _, var _))) {
+        for (var step : listSteps(first, forecast)) {
+            if (!(step.when().orElse(null) instanceof TaskCondition(var hosts, var origin, var _, var _, var _))) {
                 continue;
             }
             var call = step.call();
             new TreeMap<>(hosts).forEach((host, task) -> {
-                boolean onlyObserves =
-                        call.findParametersOf(host).orElse(null) instanceof ActionStep.Parameters(var actions)
-                                && actions.stream().allMatch(Action::isObservation);
                 if (onlyCertainChanges
-                        && (onlyObserves
+                        && (onlyObserves(step, host)
                                 || !task.triggers().isEmpty()
                                 || task.uncertainty().isPresent())) {
                     return;

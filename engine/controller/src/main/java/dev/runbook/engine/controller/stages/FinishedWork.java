@@ -1,17 +1,22 @@
 package dev.runbook.engine.controller.stages;
 
 import dev.runbook.api.model.CommandResult;
+import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.api.step.PathScope;
+import dev.runbook.engine.controller.runs.ResumeOptions;
 import dev.runbook.engine.controller.stages.Work.Finished;
 import dev.runbook.engine.controller.stages.Work.Position;
 import dev.runbook.engine.interpreter.stage.HostStep;
 import dev.runbook.engine.interpreter.stage.Progress;
 import dev.runbook.engine.interpreter.stage.StepResult;
+import dev.runbook.engine.language.AllowedProblems;
 import dev.runbook.engine.language.Step;
 import dev.runbook.engine.language.StepWhenCondition.TaskCondition;
 import dev.runbook.engine.language.StepWhenCondition.TaskCondition.HostTask;
 import dev.runbook.engine.language.TaskOrigin;
+import dev.runbook.engine.runtime.execute.WrittenFileCheck;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -49,6 +54,8 @@ final class FinishedWork {
         LATE,
         /** A finished command names a file that an earlier task writes again. */
         AFTER_FILE,
+        /** A file task would replace content that no file task of the run has written. */
+        ERASES,
         /** A handler runs again if a repeated or new task notifies that handler. */
         HANDLER,
         CHANGED,
@@ -57,8 +64,18 @@ final class FinishedWork {
 
         boolean preventsResume() {
             return switch (this) {
-                case FAILED_TASK, FILE, LATER_FILE, KEPT_PATH, LATE, AFTER_FILE, HANDLER -> false;
+                case FAILED_TASK, FILE, LATER_FILE, KEPT_PATH, LATE, AFTER_FILE, ERASES, HANDLER -> false;
                 case CHANGED, INSERTED, REMOVED -> true;
+            };
+        }
+
+        /** Returns the problem code with which the operator must accept the difference. */
+        Optional<String> findCode() {
+            return switch (this) {
+                case AFTER_FILE, ERASES -> Optional.of(AllowedProblems.FILE_REWRITTEN);
+                case KEPT_PATH -> Optional.of(AllowedProblems.REMOVAL_OMITTED);
+                case LATE -> Optional.of(AllowedProblems.TASK_LATE);
+                case FAILED_TASK, FILE, LATER_FILE, HANDLER, CHANGED, INSERTED, REMOVED -> Optional.empty();
             };
         }
     }
@@ -110,6 +127,10 @@ final class FinishedWork {
     /** The new commands that come before some finished work, by host. */
     private final Map<String, List<Work>> precedingWork = new HashMap<>();
 
+    /** The file tasks that write content ahead of a finished command. */
+    private final List<Work> rewrites = new ArrayList<>();
+
+    private final List<String> allowed;
     private final boolean isCorrected;
     private boolean hasNewSteps;
 
@@ -121,6 +142,7 @@ final class FinishedWork {
         for (int index = 0; index < finished.size(); index++) {
             getUnmatched(finished.get(index).work().host()).put(index, finished.get(index));
         }
+        allowed = header.flatMap(Correction.Header::allowed).orElse(List.of());
         isCorrected = header.isPresent();
     }
 
@@ -400,6 +422,9 @@ final class FinishedWork {
         if (part.scope() != PathScope.ATTRIBUTES) {
             paths.add(part.work().path().orElseThrow());
         }
+        if (part.scope() == PathScope.CONTENT && hasLaterCommand(part.work())) {
+            rewrites.add(part.work());
+        }
     }
 
     private Set<String> getRewrittenPaths(Work work) {
@@ -421,6 +446,8 @@ final class FinishedWork {
         if (work.path().isPresent()) {
             if (later.stream().anyMatch(each -> each.position() != Position.FAILED_TASK)) {
                 addRewrittenPath(part);
+            } else if (part.scope() == PathScope.CONTENT && hasLaterCommand(work)) {
+                rewrites.add(work);
             }
         } else if (!work.isTriggered() && later.stream().anyMatch(each -> each.position() == Position.BEFORE)) {
             note(Difference.INSERTED, work);
@@ -479,6 +506,36 @@ final class FinishedWork {
                 .filter(text -> !text.isEmpty());
     }
 
+    /** Asks the hosts, because the text of a command need not name the files that the command writes. */
+    void noteChangedFiles(WrittenFileCheck check) throws IOException {
+        for (var work : rewrites) {
+            if (check.hasOtherContent(work.host(), work.path().orElseThrow(), work.task())) {
+                note(Difference.ERASES, work);
+            }
+        }
+    }
+
+    /** Returns an error for the differences so far that can lose work, and that the operator has not accepted. */
+    Optional<Problem> describeRisks(ResumeOptions options) {
+        Predicate<Difference> isOpen = difference -> difference
+                .findCode()
+                .filter(code -> !allowed.contains(code) && !options.allows(code))
+                .isPresent();
+        var codes = differences.keySet().stream()
+                .filter(isOpen)
+                .flatMap(difference -> difference.findCode().stream())
+                .toArray(String[]::new);
+        return codes.length == 0
+                ? Optional.empty()
+                : Optional.of(Problem.onCommandLine(
+                        codes[0],
+                        "the correction conflicts with finished work: "
+                                + String.join("; ", describeDifferences(isOpen)),
+                        "take back the change and resume. If the commands are safe to repeat, run "
+                                + options.suggestNewRun() + ". To continue anyway and repair the hosts by hand, run "
+                                + options.suggestAllowing(codes)));
+    }
+
     private void noteRemovedWork() {
         for (var each : listUnmatchedChanges()) {
             note(each.position() == Position.FAILED_TASK ? Difference.FAILED_TASK : Difference.REMOVED, each.work());
@@ -513,15 +570,10 @@ final class FinishedWork {
             case FAILED_TASK -> finished + " in its earlier form, and does not run there again";
             case FILE -> finished + ", but would now write something else, so it runs again";
             case LATER_FILE -> finished + ", and runs again because an earlier file task does";
-            case KEPT_PATH ->
-                " is left out on " + hosts
-                        + ", because a finished command may have written to its path. Check that nothing unwanted remains there";
-            case LATE ->
-                " runs on " + hosts
-                        + " after the failed task, which has finished there. If that order is wrong, limit the new task with `when`";
-            case AFTER_FILE ->
-                finished
-                        + " with the earlier content of a file, and does not run again. If the new content needs that work, do it by hand";
+            case KEPT_PATH -> " is left out on " + hosts + ", because a finished command may have written to its path";
+            case LATE -> " runs on " + hosts + " after the failed task, which has finished there";
+            case AFTER_FILE -> finished + " with the earlier content of a file, and does not run again";
+            case ERASES -> " would overwrite a file on " + hosts + " that a finished command or a person has changed";
             case HANDLER -> finished + ", and runs again if a task notifies this handler of a new change";
             case CHANGED -> finished + ", but would now do something else";
             case INSERTED -> " would now run on " + hosts + " before tasks that have finished";

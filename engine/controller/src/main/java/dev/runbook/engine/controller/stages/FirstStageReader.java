@@ -36,6 +36,11 @@ final class FirstStageReader implements HostReader {
 
     private final Set<String> repeatedLaterReads;
     private final Map<String, Supplier<List<String>>> fileReads = new HashMap<>();
+
+    /** The keys of the reads of hosts, by the location of the task that has made them. */
+    private Map<String, Set<String>> keysByTask = new HashMap<>();
+
+    private String location = "";
     private int seedCount;
     private boolean isInFirstStage = true;
     private boolean hasUnstableRead;
@@ -60,6 +65,7 @@ final class FirstStageReader implements HostReader {
         if (!repeatedLaterReads.isEmpty()) {
             var shared = new FirstStageReader(live, answers, repeatedLaterReads);
             shared.hostReads = hostReads;
+            shared.keysByTask = keysByTask;
             return shared;
         }
         var copy = answers.with(answers);
@@ -148,6 +154,7 @@ final class FirstStageReader implements HostReader {
         var missing = new LinkedHashMap<String, Read>();
         reads.forEach(read -> missing.put(toKey(read), read));
         hostReads.putAll(missing);
+        keysByTask.computeIfAbsent(location, _ -> new HashSet<>()).addAll(missing.keySet());
         missing.keySet().removeIf(answers.reads()::containsKey);
         if (!missing.isEmpty()) {
             var results = live.read(List.copyOf(missing.values())).iterator();
@@ -158,8 +165,21 @@ final class FirstStageReader implements HostReader {
                 .toList();
     }
 
+    @Override
+    public void beginTask(String taskLocation, int firstStep) {
+        location = taskLocation;
+    }
+
+    Set<String> listKeysOf(String taskLocation) {
+        return keysByTask.getOrDefault(taskLocation, Set.of());
+    }
+
     static String toKey(Read read) {
-        return read.host().name() + " " + new WorkDigest(List.of(read.command()), Optional.of(Map.of())).hash();
+        return toKey(read.host().name(), read.command());
+    }
+
+    static String toKey(String host, RunCommandAction command) {
+        return host + " " + new WorkDigest(List.of(command), Optional.of(Map.of())).hash();
     }
 
     @Override
@@ -190,9 +210,9 @@ final class FirstStageReader implements HostReader {
     }
 
     @Override
-    public boolean repeatsLaterRead(String location) {
-        laterReads.add(location);
-        return repeatedLaterReads.contains(location);
+    public boolean repeatsLaterRead(String taskLocation) {
+        laterReads.add(taskLocation);
+        return repeatedLaterReads.contains(taskLocation);
     }
 
     Set<String> listLaterReads() {

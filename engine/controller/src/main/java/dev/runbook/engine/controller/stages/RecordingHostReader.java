@@ -83,6 +83,7 @@ record RecordingHostReader(HostReader live, ResultsFile results) implements Host
 
     @Override
     public List<Optional<CommandResult>> read(List<Read> reads) {
+        results.noteReads(reads);
         var commands = reads.stream()
                 .map(read -> read.host().name() + ": " + read.command().argv())
                 .toList();
@@ -106,6 +107,7 @@ record RecordingHostReader(HostReader live, ResultsFile results) implements Host
     @Override
     public void beginTask(String location, int firstStep) {
         results.setReader(new ResultsFile.Task(location, firstStep));
+        live.beginTask(location, firstStep);
     }
 
     @Override

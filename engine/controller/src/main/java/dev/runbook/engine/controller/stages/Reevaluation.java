@@ -6,6 +6,7 @@ import dev.runbook.engine.formats.text.Secrets;
 import dev.runbook.engine.interpreter.Interpreter;
 import dev.runbook.engine.interpreter.playbook.PlaybookFiles;
 import dev.runbook.engine.interpreter.stage.Forecast;
+import dev.runbook.engine.interpreter.stage.InheritedHandlers;
 import dev.runbook.engine.interpreter.stage.Progress;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.RunbookLoadResult;
@@ -26,7 +27,8 @@ record Reevaluation(
         RunbookLoadResult.LoadedRunbook loaded,
         RunIdentity run,
         PlaybookHostReader live,
-        NodeSet fleet) {
+        NodeSet fleet,
+        InheritedHandlers inherited) {
     /**
      * What a resume compares.
      *
@@ -64,6 +66,10 @@ record Reevaluation(
                     stage(), forecast, Optional.of(evaluation.secrets().values()), /* onlyCertainChanges= */ true);
         }
 
+        List<Decisions.Guarded> listGuarded(FinishedTasks finished, RunState state) {
+            return Decisions.listGuarded(stage(), forecast, finished, state);
+        }
+
         Optional<PlanChange> findChangeFrom(Decisions earlier, boolean includesSecrets) {
             return failure.or(() -> decisions(includesSecrets).findChangeFrom(earlier));
         }
@@ -79,12 +85,13 @@ record Reevaluation(
         return evaluate(answers, Set.of());
     }
 
-    private Result evaluate(Answers answers, Set<String> laterReads) {
+    /** Also makes the reads at the given locations of later stages. */
+    Result evaluate(Answers answers, Set<String> laterReads) {
         removeMasks();
         var results = new ResultsFile();
         var reader = new FirstStageReader(live, answers, laterReads);
         var evaluation = new Evaluation(
-                new Interpreter(catalog, request, loaded, new RecordingHostReader(reader, results), run),
+                new Interpreter(catalog, request, loaded, new RecordingHostReader(reader, results), run, inherited),
                 results,
                 Optional.empty());
         var forecast = Forecast.NONE;
@@ -189,13 +196,9 @@ record Reevaluation(
      *
      * @param planned the evaluation with the answers of the plan
      */
-    Optional<PlanChange> findChangeSince(
-            Answers stopped, Result planned, FinishedTasks finished, boolean comparesFiles) {
+    Optional<PlanChange> findChangeSince(Answers stopped, Result planned, FinishedTasks finished) {
         var known = planned.reader().answers();
         var changed = planned.reader().readAgain().retainDifferencesFrom(stopped);
-        if (!comparesFiles) {
-            changed.files().clear();
-        }
         // A template is a source of the playbook, and not an observation.
         planned.evaluation()
                 .forecast(planned.reader().forForecast())

@@ -3,6 +3,7 @@ package dev.runbook.engine.controller.stages;
 import dev.runbook.engine.controller.runs.ReplayException;
 import dev.runbook.engine.formats.io.DurableFile;
 import dev.runbook.engine.formats.io.OwnerOnly;
+import dev.runbook.engine.interpreter.stage.HostReader;
 import java.io.BufferedInputStream;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
@@ -18,11 +19,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -82,6 +85,9 @@ public final class ResultsFile implements AutoCloseable {
     /** See {@link Correction.Header#passedChecks}. */
     private final List<String> passedChecks = new ArrayList<>();
 
+    /** The reads of hosts that the interpreter has asked for, also in a replay, by the location of their task. */
+    private final Map<String, Set<HostReader.Read>> reads = new HashMap<>();
+
     private Optional<Task> task = Optional.empty();
     private Consumer<Path> sourceListener = _ -> {};
 
@@ -124,6 +130,15 @@ public final class ResultsFile implements AutoCloseable {
                     ? Optional.of(Json.MAPPER.readValue(parser, Task.class))
                     : Optional.empty();
         });
+    }
+
+    void noteReads(List<HostReader.Read> asked) {
+        task.ifPresent(current ->
+                reads.computeIfAbsent(current.location(), _ -> new HashSet<>()).addAll(asked));
+    }
+
+    Map<String, Set<HostReader.Read>> listReads() {
+        return reads;
     }
 
     void setSourceListener(Consumer<Path> listener) {

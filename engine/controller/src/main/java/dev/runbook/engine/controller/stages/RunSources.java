@@ -7,6 +7,7 @@ import dev.runbook.engine.controller.runs.LocalFileHash;
 import dev.runbook.engine.controller.runs.RecordedArguments;
 import dev.runbook.engine.controller.runs.ReplayException;
 import dev.runbook.engine.formats.text.Secrets;
+import dev.runbook.engine.interpreter.stage.InheritedHandlers;
 import dev.runbook.engine.language.RunOptions;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.RunbookLoadRequest.InputArgument;
@@ -35,6 +36,7 @@ import tools.jackson.databind.json.JsonMapper;
  * @param inventory see {@link InventoryFingerprint#ofTaskVariables}
  * @param hostFacts the facts with which a runbook was loaded, see {@link HostFactGatherer#copyOutputs}
  * @param taskNames the names of the expected tasks, by {@link Work#toTaskKey}. It is absent in the file of an older version.
+ * @param dueHandlers see {@link InheritedHandlers}. It is absent in the file of an older version.
  */
 record RunSources(
         RunIdentity run,
@@ -50,7 +52,8 @@ record RunSources(
         Map<String, String> files,
         String inventory,
         Map<String, String> hostFacts,
-        Optional<Map<String, String>> taskNames) {
+        Optional<Map<String, String>> taskNames,
+        Optional<Map<String, List<String>>> dueHandlers) {
 
     private static final String UNREADABLE = "";
 
@@ -60,7 +63,8 @@ record RunSources(
             RunbookLoadResult.LoadedRunbook loaded,
             Collection<Path> sourceFiles,
             Map<String, String> hostFacts,
-            Map<String, String> taskNames) {
+            Map<String, String> taskNames,
+            InheritedHandlers inherited) {
         var values = new ArrayList<>(request.values());
         if (!loaded.runbook().inputs().isEmpty()) {
             values.removeIf(value -> !value.text().startsWith("ansible_"));
@@ -89,7 +93,12 @@ record RunSources(
                 hashFiles(paths),
                 InventoryFingerprint.ofTaskVariables(loaded.inventory()),
                 hostFacts,
-                Optional.of(taskNames));
+                Optional.of(taskNames),
+                Optional.of(inherited.due()));
+    }
+
+    InheritedHandlers toInheritedHandlers() {
+        return new InheritedHandlers(dueHandlers.orElse(Map.of()));
     }
 
     /** Returns false if the main file is missing, or if a source was a pipe. */

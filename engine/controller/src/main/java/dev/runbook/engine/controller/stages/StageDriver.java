@@ -12,12 +12,14 @@ import dev.runbook.engine.controller.facts.HostFactGatherer;
 import dev.runbook.engine.controller.runs.PreviousRun;
 import dev.runbook.engine.controller.runs.RecordedArguments;
 import dev.runbook.engine.controller.runs.ReplayException;
+import dev.runbook.engine.controller.runs.ResumeOptions;
 import dev.runbook.engine.controller.runs.RunSecrets;
 import dev.runbook.engine.controller.store.HiddenText;
 import dev.runbook.engine.formats.text.Secrets;
 import dev.runbook.engine.interpreter.Interpreter;
 import dev.runbook.engine.interpreter.stage.Forecast;
 import dev.runbook.engine.interpreter.stage.HostReader;
+import dev.runbook.engine.interpreter.stage.InheritedHandlers;
 import dev.runbook.engine.interpreter.stage.Progress;
 import dev.runbook.engine.interpreter.stage.StepResult;
 import dev.runbook.engine.language.AllowedProblems;
@@ -44,7 +46,6 @@ import dev.runbook.engine.runtime.plan.StageContext;
 import dev.runbook.engine.runtime.plan.StageLayout;
 import dev.runbook.engine.runtime.planfile.SavedEvaluation;
 import dev.runbook.engine.transport.LocalFileReader;
-import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -72,7 +73,6 @@ import tools.jackson.core.JacksonException;
 public final class StageDriver implements StageSource, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StageDriver.class);
     static final String SOURCES = "sources";
-    private static final String STOP = "stop";
 
     private final EngineContext engine;
     private final RunbookLoadRequest request;
@@ -88,13 +88,14 @@ public final class StageDriver implements StageSource, AutoCloseable {
     private Optional<StagePlanner.PlannedStage> firstPlan = Optional.empty();
     private List<LocalFileReader.Digest> uploads = List.of();
     private boolean hasWaited;
-    private List<String> allowedProblems = List.of();
+    private final InheritedHandlers inherited;
+    private ResumeOptions options;
+
+    /** Present for the run of a saved plan, whose driver only repeats reads. */
+    private Optional<RunSources> savedSources = Optional.empty();
 
     /** Whether this process has run the tasks. A rollback must not take the changes of others for those of the run. */
     private boolean goesForward;
-
-    /** Whether the run continues with the content that it has read from the controller's files. */
-    private boolean keepsRecordedFiles;
 
     private Optional<PlanChange> changeDuringWait = Optional.empty();
     private Evaluation evaluation;
@@ -117,7 +118,14 @@ public final class StageDriver implements StageSource, AutoCloseable {
             RunIdentity run,
             HostFactGatherer facts,
             boolean allowsCommands,
-            ResultsFile results) {
+            ResultsFile results,
+            InheritedHandlers inherited) {
+        this.inherited = inherited;
+        options = new ResumeOptions(
+                run.id(),
+                List.of(),
+                List.of(),
+                SuggestedCommand.apply(request.runbook().toString()));
         this.engine = engine;
         this.request = request;
         this.loaded = loaded;
@@ -142,7 +150,13 @@ public final class StageDriver implements StageSource, AutoCloseable {
 
     private Evaluation createEvaluation(Optional<Correction.Header> correction) {
         return new Evaluation(
-                new Interpreter(engine.catalog(), request, loaded, new RecordingHostReader(firstReader, results), run),
+                new Interpreter(
+                        engine.catalog(),
+                        request,
+                        loaded,
+                        new RecordingHostReader(firstReader, results),
+                        run,
+                        inherited),
                 results,
                 correction);
     }
@@ -180,10 +194,10 @@ public final class StageDriver implements StageSource, AutoCloseable {
                     sources.run(),
                     new HostFactGatherer(),
                     false,
-                    results);
+                    results,
+                    sources.toInheritedHandlers());
             release = driver::close;
             driver.rewindTo(run.state());
-            driver.keepsRecordedFiles = true;
             release = () -> {};
             return driver;
         } catch (IOException | UncheckedIOException e) {
@@ -193,6 +207,32 @@ public final class StageDriver implements StageSource, AutoCloseable {
             throw new ReplayException("another version of runbook has written " + path);
         } finally {
             release.run();
+        }
+    }
+
+    /**
+     * Returns a driver that repeats the reads of a saved plan. The run has one stage, and asks for no other.
+     *
+     * @throws ReplayException if the sources are missing or have changed
+     */
+    public static StageDriver reloadSavedPlan(EngineContext engine, PreviousRun run) {
+        try {
+            var sources = ReadGuard.readSources(engine.store(), run.runId())
+                    .orElseThrow(() -> new ReplayException("this machine has no record of the tasks of the run"));
+            var request = sources.toRequest(run.inventory(), run.secrets());
+            var driver = new StageDriver(
+                    engine,
+                    request,
+                    sources.load(engine.catalog(), request),
+                    sources.run(),
+                    new HostFactGatherer(),
+                    false,
+                    new ResultsFile(),
+                    sources.toInheritedHandlers());
+            driver.savedSources = Optional.of(sources);
+            return driver;
+        } catch (IOException | UncheckedIOException | JacksonException _) {
+            throw new ReplayException("cannot read " + engine.store().readsPath(run.runId()));
         }
     }
 
@@ -229,12 +269,12 @@ public final class StageDriver implements StageSource, AutoCloseable {
     }
 
     RunSources describeSources(Collection<Path> sourceFiles, Map<String, String> taskNames) {
-        return RunSources.of(run, request, loaded, sourceFiles, factsAtLoad, taskNames);
+        return RunSources.of(run, request, loaded, sourceFiles, factsAtLoad, taskNames, inherited);
     }
 
     void setPendingCorrection(Correction correction) {
         pendingCorrection = Optional.of(correction);
-        keepsRecordedFiles = true;
+        options = correction.options();
     }
 
     @Override
@@ -371,7 +411,7 @@ public final class StageDriver implements StageSource, AutoCloseable {
     }
 
     private Reevaluation createReevaluation() {
-        return new Reevaluation(engine.catalog(), request, loaded, run, reader, fleet);
+        return new Reevaluation(engine.catalog(), request, loaded, run, reader, fleet, inherited);
     }
 
     private Reevaluation.Result evaluateAgain() {
@@ -416,8 +456,8 @@ public final class StageDriver implements StageSource, AutoCloseable {
         recordFirstStage(now.stage());
     }
 
-    public void setAllowedProblems(List<String> codes) {
-        allowedProblems = codes;
+    public void setResumeOptions(ResumeOptions given) {
+        options = given;
     }
 
     private boolean canRepeatReads() {
@@ -425,111 +465,39 @@ public final class StageDriver implements StageSource, AutoCloseable {
                 && sources.filter(RunSources::hasUnreadableFile).isEmpty();
     }
 
-    private void writeReads(Reevaluation.Stop stop) throws IOException {
-        try (var file = new ResultsFile()) {
-            var path = engine.store().readsPath(run.id());
-            Files.deleteIfExists(path);
-            file.create(path, STOP, stop);
-        }
+    private ReadGuard createReadGuard() {
+        return new ReadGuard(engine.store(), createReevaluation(), firstReader, savedSources);
     }
 
-    /** Repeats the reads of the tasks when a run stops, so that a resume can tell later changes from those of the run. */
+    /** See {@link ReadGuard#observeStop}. */
     public void observeStop(RunOutcome outcome) {
-        if (!goesForward
-                || !(outcome instanceof RunOutcome.StoppedOutcome || outcome instanceof RunOutcome.CheckpointOutcome)) {
-            return;
-        }
-
-        if ((!firstReader.answers().hasReads() && firstReader.listLaterReads().isEmpty())
-                || !canRepeatReads()
-                || !fleet.nodes().values().stream().allMatch(Node::hasOpenSession)) {
-            return;
-        }
-        try {
-            writeReads(createReevaluation().observeStop(firstReader));
-        } catch (PlaybookHostReader.UnreadableHostException | IOException | UncheckedIOException e) {
-            // The report of the stop matters more.
-            LOG.debug("cannot record the reads at the stop", e);
+        if (goesForward && canRepeatReads()) {
+            createReadGuard().observeStop(outcome);
         }
     }
 
     @Override
     public List<RunOutcome.UnresolvedAction> findChangedDecisions(RunState state) {
         goesForward = true;
-        var path = engine.store().readsPath(run.id());
-        if (!Files.exists(path)) {
-            return List.of();
-        }
-        try (var file = ResultsFile.open(path)) {
-            var stop = file.peek(STOP, Reevaluation.Stop.class).orElse(null);
-            if (stop == null) {
-                return List.of();
-            }
-            var change = findChangeSince(stop, state).orElse(null);
-            if (change == null) {
-                // The run goes on to change the hosts, so the answers of this stop no longer separate its changes.
-                writeReads(Reevaluation.Stop.ofRunningRun(stop.planned()));
-                return List.of();
-            }
-            return refuseResume(
-                    change.host(),
-                    change.description() + describeWaysOn(state, stop.stopped().isPresent()));
-        } catch (PlaybookHostReader.UnreadableHostException e) {
-            return refuseResume("localhost", toCause(e.problems).orElseThrow().describe());
-        } catch (IOException e) {
-            return refuseResume("localhost", "cannot read " + path + ": " + e.getMessage());
+        Runnable restoreSecrets =
+                () -> new RunSecrets(state.plan().orElseThrow(), supplement).distribute(secrets(), fleet);
+        try {
+            return createReadGuard()
+                    .check(
+                            state,
+                            pendingCorrection,
+                            pendingCorrection.map(Correction::listReads).orElseGet(results::listReads),
+                            options,
+                            restoreSecrets)
+                    .stream()
+                    .map(change -> new RunOutcome.UnresolvedAction(
+                            change.host(),
+                            "resume",
+                            "confirm that the remaining tasks are up to date",
+                            secrets().mask(change.description())))
+                    .toList();
         } finally {
-            new RunSecrets(state.plan().orElseThrow(), supplement).distribute(secrets(), fleet);
-        }
-    }
-
-    /** @param excludesOwnChanges whether the change is known to have happened after the run stopped */
-    private String describeWaysOn(RunState state, boolean excludesOwnChanges) {
-        // The command keeps the accepted codes, because their guards would otherwise refuse it.
-        var codes = new ArrayList<>(allowedProblems);
-        codes.add(AllowedProblems.READ_CHANGED);
-        var override = SuggestedCommand.of("resume", run.id())
-                .withInputs("allow=" + String.join(",", codes))
-                .inBackticks();
-        if (excludesOwnChanges) {
-            return " since the run stopped. Apply the playbook again to use the new value, or undo that change and resume."
-                    + " To continue with the old value, use " + override;
-        }
-        var rollback = SuggestedCommand.of("rollback", run.id()).inBackticks();
-        return " since the plan was created. If this run has made that change, continue with " + override
-                + ". Otherwise, " + (state.isStopped() ? "" : "end the run with " + rollback + " and ")
-                + "apply the playbook again";
-    }
-
-    private List<RunOutcome.UnresolvedAction> refuseResume(String host, String reason) {
-        return List.of(new RunOutcome.UnresolvedAction(
-                host,
-                "resume",
-                "confirm that the remaining tasks are up to date",
-                secrets().mask(reason)));
-    }
-
-    private Optional<PlanChange> findChangeSince(Reevaluation.Stop recorded, RunState state) {
-        var stop = pendingCorrection
-                .map(correction -> correction.retainReusedReads(recorded))
-                .orElse(recorded);
-        var finished = pendingCorrection
-                .map(correction -> new FinishedTasks(correction.finishedTasks(), Map.of()))
-                .orElseGet(() -> FinishedTasks.of(state));
-        var reevaluation = createReevaluation();
-        try (var planned = reevaluation.evaluate(stop.planned().with(stop.planned()))) {
-            if (planned.failure().isPresent()) {
-                return Optional.empty();
-            }
-            firstReader.adoptReadsOf(planned.reader());
-            if (allowedProblems.contains(AllowedProblems.READ_CHANGED)) {
-                return Optional.empty();
-            }
-            // A correction has no replay, and keeps the result of every finished read.
-            var laterReads = hasCorrection() ? finished.locations() : firstReader.listLaterReads();
-            return stop.stopped()
-                    .flatMap(stopped -> reevaluation.findChangeSince(stopped, planned, finished, keepsRecordedFiles))
-                    .or(() -> reevaluation.findOutdatedChange(stop, laterReads, finished, state));
+            restoreSecrets.run();
         }
     }
 
@@ -560,7 +528,7 @@ public final class StageDriver implements StageSource, AutoCloseable {
         results.create(engine.store().resultsPath(run.id()), SOURCES, sources.orElseThrow());
         goesForward = true;
         if (!firstReader.answers().reads().isEmpty() && canRepeatReads()) {
-            writeReads(Reevaluation.Stop.ofRunningRun(firstReader.answers()));
+            createReadGuard().recordStart();
         }
         return toNextStage((Progress.Stage) evaluation.progress(), first);
     }
@@ -756,6 +724,10 @@ public final class StageDriver implements StageSource, AutoCloseable {
                                     "stopped-run",
                                     conflicts.get(),
                                     "take back that change and resume, or apply the playbook again if its commands are safe to repeat")));
+        }
+        var risks = evaluation.finishedWork().describeRisks(options);
+        if (risks.isPresent()) {
+            throw new StagePlanner.RejectedStageException(List.of(risks.get()));
         }
     }
 

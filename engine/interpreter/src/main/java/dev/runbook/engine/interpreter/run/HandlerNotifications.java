@@ -4,18 +4,61 @@ import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.interpreter.model.Refusals;
 import dev.runbook.engine.interpreter.model.Role;
 import dev.runbook.engine.interpreter.model.Task;
+import dev.runbook.engine.interpreter.stage.DueHandlers;
 import dev.runbook.engine.interpreter.stage.HostStep;
+import dev.runbook.engine.interpreter.stage.InheritedHandlers;
 import dev.runbook.engine.interpreter.stage.Trigger;
 import dev.runbook.engine.interpreter.variables.TaskScope;
 import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.language.expression.MissingValueException;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Finds the handlers of a play that a name or a topic notifies. */
-record HandlerNotifications(PlayScopes scopes) {
+record HandlerNotifications(PlayScopes scopes, InheritedHandlers inherited, Set<List<String>> takenOver) {
+    /** Only its name identifies an inherited handler, so each play that has such a handler takes it over once. */
+    HandlerNotifications(PlayScopes scopes, InheritedHandlers inherited) {
+        this(scopes, inherited, new HashSet<>());
+    }
+
+    /** Notifies the inherited handlers that a task names, as if the task had made its change again. */
+    void takeOverNotifiedBy(TaskRun run) {
+        if (!inherited.due().isEmpty()) {
+            for (var item : run.items) {
+                item.listTopics().forEach(topic -> takeOver(findHandlers(topic, run.state), run.state));
+            }
+        }
+    }
+
+    /** Notifies the other inherited handlers of the play. Returns whether there were any. */
+    boolean takeOverRemaining(List<HostState> hosts) {
+        int before = takenOver.size();
+        hosts.forEach(host -> takeOver(scopes.play().listHandlers(), host));
+        return takenOver.size() > before;
+    }
+
+    private void takeOver(List<Task> handlers, HostState host) {
+        inherited.due().forEach((name, hosts) -> {
+            if (!hosts.contains(host.name())) {
+                return;
+            }
+            // The journal of a saved plan has the evaluated name.
+            var named = findHandlers(name, host);
+            for (var handler : handlers.reversed()) {
+                if ((DueHandlers.describe(handler).equals(name) || named.contains(handler))
+                        && takenOver.add(List.of(name, host.name()))) {
+                    host.notifications.put(handler, Trigger.ALWAYS);
+                    scopes.sources().stages().dueHandlers().recordTakeover(name, handler, host.name());
+                    inherited.markFound(name, host.name());
+                }
+            }
+        });
+    }
+
     /** As in Ansible, a task notifies the handlers that exist at the next flush, and a handler those that exist now. */
     void add(String topic, Trigger trigger, TaskRun run, boolean isInHandler) {
         var host = run.state;

@@ -81,6 +81,7 @@ final class PlayRun {
     private final VariableSources sources;
     private final HostSelector selector;
     private final ReachedSteps reachedSteps;
+    private final GuardTracker guards;
     private final IntConsumer taskListener;
     private final Stages stages;
     private final ProblemLog problems;
@@ -101,6 +102,7 @@ final class PlayRun {
     private List<HostState> wholeBatch = List.of();
 
     private boolean isInHandler;
+    private boolean isInSerialBlock;
     private boolean forcesHandlers;
 
     /** The handlers that a play with {@code force_handlers} has begun. */
@@ -115,19 +117,21 @@ final class PlayRun {
             VariableSources sources,
             HostSelector selector,
             ReachedSteps reachedSteps,
-            IntConsumer taskListener,
+            GuardTracker guards,
+            PlaybookRun.Source source,
             Play play) {
+        this.guards = guards;
         this.sources = sources;
         this.selector = selector;
         this.reachedSteps = reachedSteps;
-        this.taskListener = taskListener;
+        taskListener = source.taskListener();
         this.play = play;
         stages = sources.stages();
         problems = stages.problems();
         writer = stages.writer();
         scopes = new PlayScopes(sources, play, members);
         facts = new FactGathering(scopes, selector);
-        notifications = new HandlerNotifications(scopes);
+        notifications = new HandlerNotifications(scopes, source.inheritedHandlers());
         reader = new PlayReader(sources.files(), stages, play, scopes);
         root = Task.ofPlay(play.keys());
         differences = new LanguageDifferences(problems, root, members);
@@ -288,6 +292,7 @@ final class PlayRun {
         var hosts = selector.orderForBatches(intersect(selector.selectStepHosts(block.hosts()), reached));
         int size = block.serial().orElseThrow();
         var all = wholeBatch;
+        isInSerialBlock = true;
         try {
             for (int from = 0; from < hosts.size(); from += size) {
                 members.batch = hosts.subList(from, Math.min(hosts.size(), from + size));
@@ -295,6 +300,7 @@ final class PlayRun {
                 runBatch(members.batch, List.of(List.of(node.node()), List.of()));
             }
         } finally {
+            isInSerialBlock = false;
             wholeBatch = all;
             members.batch = all;
             writer.beginBatch(block.hosts(), OptionalInt.empty(), block.position());
@@ -364,6 +370,11 @@ final class PlayRun {
     private void runEachSection(List<HostState> batch, List<List<PlayNode>> sections) {
         for (var section : sections) {
             run(section, batch);
+            flushHandlers(batch);
+        }
+        // No task has named these handlers, as when a tag has left the task out.
+        if (!isInSerialBlock && notifications.takeOverRemaining(listActive(batch))) {
+            flushHandlers(batch);
             flushHandlers(batch);
         }
     }
@@ -663,6 +674,9 @@ final class PlayRun {
         writer.beginTask(task, typed, runsOnce);
         sources.reader().beginTask(task.formatLocation(), writer.nextIndex());
         writer.setHandler(isInHandler);
+        var ownGuards = guards.listGuards(task, scope);
+        writer.setGuards(ownGuards);
+        var name = task.source().map(source -> source.step().name()).orElseGet(task::describe);
         // Ansible runs these modules for the first host only, but without sharing their results.
         if (runsOnce || sources.modules().has(task, ModuleTrait.RUNS_ON_FIRST_HOST)) {
             hosts = selectFirstHost(task, hosts, triggers);
@@ -679,7 +693,8 @@ final class PlayRun {
         // The output of a runbook lists its steps instead. Ansible does not count `meta` as a task.
         if (task.source().isEmpty() && !task.is(PlayControl.META)) {
             var summary = TaskSummary.of(scope, writer.findPlay(), runs);
-            writer.nameTask(summary.name());
+            name = summary.name();
+            writer.nameTask(name);
             stages.tasks().begin(summary);
         }
         boolean isFinished = false;
@@ -696,17 +711,19 @@ final class PlayRun {
         typed.ifPresent(step -> reachedSteps.record(task, step, runs));
         taskListener.accept(runs.size());
         differences.check(task, runs);
+        guards.record(task, name, scope, runs, sources.modules().has(task, ModuleTrait.ALWAYS_FAILS));
         recordFailures(task, runs, runsOnce);
         for (var run : runs) {
             if (isInHandler && run.findFailure().isEmpty()) {
                 stages.dueHandlers().recordRun(task, run.state.name());
             }
             run.listNotifications().forEach((topic, trigger) -> notifications.add(topic, trigger, run, isInHandler));
+            notifications.takeOverNotifiedBy(run);
         }
         changeInventory(runs);
         facts.update(task, runs, runsOnce);
         runMetaActions(runs);
-        runInclusions(task, runs);
+        guards.runGuardedBy(ownGuards, () -> runInclusions(task, runs));
         if (hasCheckpoint(task, scope)) {
             writeCheckpoint(task, runs);
         }

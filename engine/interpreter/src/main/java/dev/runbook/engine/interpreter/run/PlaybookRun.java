@@ -15,6 +15,7 @@ import dev.runbook.engine.interpreter.playbook.PlaybookFiles;
 import dev.runbook.engine.interpreter.stage.Forecast;
 import dev.runbook.engine.interpreter.stage.HostReader;
 import dev.runbook.engine.interpreter.stage.HostReads;
+import dev.runbook.engine.interpreter.stage.InheritedHandlers;
 import dev.runbook.engine.interpreter.stage.Progress;
 import dev.runbook.engine.interpreter.stage.Stages;
 import dev.runbook.engine.interpreter.stage.StepWriter;
@@ -62,7 +63,8 @@ public final class PlaybookRun {
             IntConsumer taskListener,
             HostReads.FirstStage firstReads,
             Map<Integer, String> randomSeeds,
-            Set<Problem> announcedDifferences) {}
+            Set<Problem> announcedDifferences,
+            InheritedHandlers inheritedHandlers) {}
 
     private final Source source;
     private final Stages stages;
@@ -71,6 +73,7 @@ public final class PlaybookRun {
     private final VariableSources sources;
     private final HostSelector selector;
     private final ReachedSteps reachedSteps;
+    private final GuardTracker guards = new GuardTracker();
 
     /** Creates a run whose stages go to an engine, or a forecast if there is none. */
     public PlaybookRun(Source source, HostReader reader, Optional<Stages.Engine> engine) {
@@ -82,6 +85,7 @@ public final class PlaybookRun {
                 engine,
                 new Participants(),
                 source.announcedDifferences());
+        stages.dueHandlers().inherit(source.inheritedHandlers().due());
         problems = stages.problems();
         files = new PlaybookFiles(environment, loaded.inventory(), stages, reader);
         sources = new VariableSources(
@@ -125,7 +129,7 @@ public final class PlaybookRun {
     }
 
     private PlayRun createPlayRun(Mapping keys, Path directory) {
-        return new PlayRun(sources, selector, reachedSteps, source.taskListener(), new Play(keys, directory));
+        return new PlayRun(sources, selector, reachedSteps, guards, source, new Play(keys, directory));
     }
 
     private void runPlays() {

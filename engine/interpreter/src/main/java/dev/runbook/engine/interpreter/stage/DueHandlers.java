@@ -51,6 +51,18 @@ public final class DueHandlers {
         events.add(new Event(describe(handler), host, writer.nextIndex(), Optional.of(trigger)));
     }
 
+    /** Starts with the handlers that earlier runs have left due, so that they stay due if this run stops too. */
+    public void inherit(Map<String, List<String>> due) {
+        due.forEach((handler, hosts) ->
+                hosts.forEach(host -> events.add(new Event(handler, host, 0, Optional.of(Trigger.ALWAYS)))));
+    }
+
+    /** Replaces an inherited notification with one of the handler that its name stands for. */
+    public void recordTakeover(String inherited, Task handler, String host) {
+        events.add(new Event(inherited, host, writer.nextIndex(), Optional.empty()));
+        recordNotification(handler, host, Trigger.ALWAYS, List.of());
+    }
+
     public void recordRun(Task handler, String host) {
         notifiers.computeIfAbsent(handler, _ -> new HashMap<>()).remove(host);
         events.add(new Event(describe(handler), host, writer.nextIndex(), Optional.empty()));
@@ -99,7 +111,7 @@ public final class DueHandlers {
     }
 
     /** Only its position distinguishes a handler without a name. */
-    private static String describe(Task handler) {
+    public static String describe(Task handler) {
         return handler.find("name").isPresent()
                 ? handler.describe()
                 : handler.describe() + " at " + handler.own().position();

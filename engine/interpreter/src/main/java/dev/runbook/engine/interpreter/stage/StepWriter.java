@@ -96,6 +96,7 @@ public final class StepWriter {
     private Optional<TaskOrigin.Play> play = Optional.empty();
     private boolean runsOnce;
     private boolean isHandler;
+    private Set<TaskOrigin> guards = Set.of();
 
     public StepWriter(int nextIndex) {
 
@@ -125,12 +126,18 @@ public final class StepWriter {
                 ? Optional.of(new TaskOrigin(task.describe(), task.formatLocation(), play))
                 : Optional.empty();
         typed = definition;
+        guards = Set.of();
         runsOnce = hasRunOnce && definition.isPresent();
     }
 
     /** Sets whether the following steps belong to a handler. */
     public void setHandler(boolean isInHandler) {
         isHandler = isInHandler;
+    }
+
+    /** Sets the reading tasks whose results may decide whether the current task runs. */
+    public void setGuards(Set<TaskOrigin> reads) {
+        guards = reads;
     }
 
     /** Replaces the name of the current task, as it is written, with the evaluated name. */
@@ -165,6 +172,9 @@ public final class StepWriter {
                     parts.add(entry.part());
                     effects.add(entry.effects());
                     roles.addAll(entry.roles());
+                    if (!guards.isEmpty() || entry.part().skipCheck().isPresent()) {
+                        roles.add(StepWhenCondition.TaskCondition.GUARDED);
+                    }
                 }
             }
             entries.values().removeIf(List::isEmpty);
@@ -176,7 +186,7 @@ public final class StepWriter {
                     nextIndex++,
                     first.name(),
                     first.kind(),
-                    Optional.of(new StepWhenCondition.TaskCondition(tasks, origin, isHandler, roles)),
+                    Optional.of(new StepWhenCondition.TaskCondition(tasks, origin, isHandler, roles, guards)),
                     call);
             parts.forEach(part -> part.assignTo(step.index()));
             pendingEffects.addAll(effects);

@@ -151,8 +151,7 @@ public record LaterRunGuard(NodeSet fleet, String run, RunState state) {
                     return Optional.of(describeFailure(
                             host,
                             "the later run " + later + " has changed this host, so the earlier results of run " + run
-                                    + " may no longer hold. Apply the runbook again instead"
-                                    + RemainingChanges.describeHandlersThatNewRunOmits(state)));
+                                    + " may no longer hold. Apply the runbook again instead"));
                 }
             }
             return Optional.empty();

@@ -140,15 +140,6 @@ public final class RemainingChanges {
                         .noneMatch(verdict -> verdict.status() == StepVerdict.Status.FAILED);
     }
 
-    /** Returns the sentences that must follow the advice to apply a runbook again instead of resuming its run. */
-    public static String describeHandlersThatNewRunOmits(RunState state) {
-        var due = describeDueHandlers(state);
-        return due.isEmpty()
-                ? ""
-                : ". A new run notifies no handler of the changes that are already in place, so do this work by hand: "
-                        + String.join("; ", due);
-    }
-
     static List<String> describeDueHandlers(RunState state) {
         var lines = new ArrayList<String>();
         state.failures()
@@ -156,15 +147,6 @@ public final class RemainingChanges {
                 .forEach((handler, hosts) -> lines.add(
                         "the handler \"" + handler + "\" is due on " + String.join(", ", hosts) + ", and has not run"));
         return lines;
-    }
-
-    /** Describes what the remaining tasks of a stopped run rely on, if no guard can observe it. */
-    public static Optional<String> describeRiskOfResume(RunState state) {
-        var plan = state.plan().orElseThrow();
-        return plan.countForwardSteps() < plan.steps().size()
-                ? Optional.of(
-                        "the run continues within a block whose `always` section has already run, and then runs that section again. If the block needs something that the section has taken back, restore it first")
-                : Optional.empty();
     }
 
     /** Returns the hosts on which the given steps have stopped a service and have not started it, by service. */

@@ -57,6 +57,11 @@ public record RevertPathAction(String path, String run, String record, Optional<
         return SCRIPT.call("revert_path", id.record(), run, record, retainsData.orElse(false) ? "retain" : "");
     }
 
+    /** Returns a query that prints a line if a file has been changed by anything but the given records of a run. */
+    public static ShellCall checkContent(String run, String path, List<String> records) {
+        return SCRIPT.call("revert_check_content", run, path, String.join(" ", records));
+    }
+
     @Override
     public ShellCall check() {
         return SCRIPT.call("revert_check_path", run, record);

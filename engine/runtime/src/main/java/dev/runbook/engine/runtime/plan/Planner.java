@@ -383,7 +383,10 @@ public final class Planner {
         return planned.changesOnlyFiles()
                 && planned.rollsBack()
                 && planned.question().isEmpty()
-                && Set.of(StepExecutionRole.SERIAL, StepExecutionRole.BEGINS_BATCH)
+                && Set.of(
+                                StepExecutionRole.SERIAL,
+                                StepExecutionRole.BEGINS_BATCH,
+                                StepWhenCondition.TaskCondition.GUARDED)
                         .containsAll(planned.roles())
                 && planned.findSkipReason().isEmpty()
                 && (planned.listSelectedHosts().size() == 1
@@ -397,7 +400,10 @@ public final class Planner {
         return ActionStep.isCommand(step.call().type())
                 && planned.streamForwardActions().allMatch(Action::isObservation)
                 && planned.rollsBack()
-                && Set.of(StepExecutionRole.SERIAL, StepExecutionRole.BEGINS_BATCH)
+                && Set.of(
+                                StepExecutionRole.SERIAL,
+                                StepExecutionRole.BEGINS_BATCH,
+                                StepWhenCondition.TaskCondition.GUARDED)
                         .containsAll(planned.roles())
                 && planned.findSkipReason().isEmpty()
                 && planned.hosts().values().stream()
@@ -668,7 +674,7 @@ public final class Planner {
                 planned.question().ifPresent(questions::add);
                 if (planned.question().isPresent()
                         && step.when().orElse(null)
-                                instanceof StepWhenCondition.TaskCondition(var _, var origin, var _, var _)
+                                instanceof StepWhenCondition.TaskCondition(var _, var origin, var _, var _, var _)
                         && origin.isPresent()) {
                     // The operator may change any host before the answer, so no later task may be planned as done.
                     states.replaceAll((_, known) -> known.withStaleFiles());

@@ -35,7 +35,8 @@ final class TriggerPlanner {
     private final Map<StepResult.Key, Change> changes = new HashMap<>();
 
     static Optional<HostTask> findTask(Step step, ExpressionScope scope) {
-        return step.when().orElse(null) instanceof StepWhenCondition.TaskCondition(var hosts, var _, var _, var _)
+        return step.when().orElse(null)
+                        instanceof StepWhenCondition.TaskCondition(var hosts, var _, var _, var _, var _)
                 ? Optional.ofNullable(hosts.get(scope.host().name()))
                 : Optional.empty();
     }

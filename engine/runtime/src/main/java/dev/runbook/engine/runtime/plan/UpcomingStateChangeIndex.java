@@ -42,7 +42,8 @@ record UpcomingStateChangeIndex(List<Map<String, Set<HostStateFlag>>> afterStep)
     }
 
     private static boolean isCertainToRun(Step step, String host) {
-        if (step.when().orElse(null) instanceof StepWhenCondition.TaskCondition(var hosts, var _, var _, var _)) {
+        if (step.when().orElse(null)
+                instanceof StepWhenCondition.TaskCondition(var hosts, var _, var _, var _, var _)) {
             var task = hosts.get(host);
             return task != null
                     && task.triggers().isEmpty()

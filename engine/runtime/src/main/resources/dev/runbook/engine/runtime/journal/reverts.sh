@@ -78,6 +78,30 @@ revert_check_path() { # run record
     case $1 in created | replaced | removed) rb_report_revert_diff "$rb_path" "$revert_original" ;; esac
 }
 
+# Prints a line if the size or the time of a file has changed after the first recorded write, other than by a later one.
+# Without a write, the start of the run counts.
+revert_check_content() { # run path records
+    local run="$1" path="$2" record left='' start
+    for record in $3; do
+        revert_read_record "$run" "$record" || continue
+        case $rb_details in created\ * | replaced\ *) ;; *) continue ;; esac
+        if [ -n "$left" ] && [ -f "$revert_original" ]; then revert_compare_content "$revert_original" "$left"; fi
+        left=$rb_left_version path=$rb_path
+    done
+    [ -f "$path" ] || return 0
+    if [ -n "$left" ]; then
+        revert_compare_content "$path" "$left"
+    else
+        start=$(find "$rb_root/runs/$run" -maxdepth 1 -type f -printf '%T@ %p\n' | sort -n | head -n 1 | cut -d ' ' -f 2-)
+        find -H "$path" -maxdepth 0 -newer "$start"
+    fi
+}
+
+revert_compare_content() { # path version
+    rb_read_version "$1"
+    [ "${rb_version#*:*:*:}" = "${2#*:*:*:}" ] || echo changed
+}
+
 revert_check_change() { # kind details...
     local missing inode
     if revert_is_gone "$1"; then

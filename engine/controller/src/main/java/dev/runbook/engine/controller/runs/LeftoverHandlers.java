@@ -1,0 +1,223 @@
+package dev.runbook.engine.controller.runs;
+
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.engine.controller.caller.UsageException;
+import dev.runbook.engine.controller.store.RunIdentityGenerator;
+import dev.runbook.engine.controller.store.RunStore;
+import dev.runbook.engine.interpreter.stage.InheritedHandlers;
+import dev.runbook.engine.language.AllowedProblems;
+import dev.runbook.engine.language.RunbookLoadRequest;
+import dev.runbook.engine.language.RunbookLoadResult;
+import dev.runbook.engine.language.inventory.HostListParser;
+import dev.runbook.engine.language.inventory.InventoryLoader;
+import dev.runbook.engine.runtime.journal.JournalFile;
+import dev.runbook.engine.runtime.journal.MarkRevertedAction;
+import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.engine.runtime.journal.RunEvent.RunInvocation;
+import dev.runbook.engine.runtime.journal.RunPlan;
+import dev.runbook.engine.runtime.journal.RunState;
+import dev.runbook.engine.runtime.journal.TaskRecord;
+import dev.runbook.engine.runtime.plan.HandlerTrigger;
+import dev.runbook.engine.runtime.plan.Planner;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Finds the handlers that are still due, because a run has kept the change that notified them and has ended before they ran. */
+public final class LeftoverHandlers {
+    private LeftoverHandlers() {}
+
+    /** Returns the hosts on which the earlier runs of a file with the same inventory have left a handler due, by its name. */
+    public static Map<String, List<String>> find(RunStore store, Path runbook, RunbookLoadRequest request)
+            throws UsageException {
+        var environment = request.environment();
+        var file = environment.workingDirectory().resolve(runbook).normalize();
+        var inventories = normalize(request.inventories().stream()
+                .map(path -> HostListParser.makeInventoryPathAbsolute(path, environment))
+                .toList());
+        var due = new TreeMap<String, List<String>>();
+        // A run takes over the handlers of its hosts, so the newest run that has a record of them decides.
+        var decided = new HashSet<String>();
+        try {
+            for (var run : store.listRuns()) {
+                var events = store.readEventsBeforeCorruption(run);
+                if (events.isEmpty()
+                        || !(events.getFirst() instanceof RunEvent.RunBegan began)
+                        || RunIdentityGenerator.isSimulatedRunId(run)
+                        || !Path.of(began.call().runbookFile()).normalize().equals(file)
+                        || Collections.disjoint(normalize(began.call().inventories()), inventories)) {
+                    continue;
+                }
+                var state = JournalFile.replayEvents(events);
+                if (state.listPlannedSteps().stream()
+                        .flatMap(RunPlan.Step::streamActions)
+                        .anyMatch(MarkRevertedAction.class::isInstance)) {
+                    continue;
+                }
+                var hosts = new HashSet<>(began.hosts());
+                if (hasEndedAs(events, RunEvent.ExitState.SUCCEEDED)) {
+                    var inputs = began.call().inputs();
+                    if (!inputs.containsKey(RunInvocation.LIMIT) && !inputs.containsKey(RunInvocation.UNREACHABLE)) {
+                        break;
+                    }
+                    decided.addAll(hosts);
+                } else if (keepsChanges(events, state)) {
+                    hosts.removeAll(decided);
+                    store.findRevertingRun(run).ifPresent(revert -> hosts.removeAll(listHosts(store, revert)));
+                    listDue(events)
+                            .forEach((handler, notified) ->
+                                    notified.stream().filter(hosts::contains).forEach(host -> add(due, handler, host)));
+                    if (state.isStopped() && hasInterpreterReport(events, state)) {
+                        decided.addAll(hosts);
+                    }
+                }
+            }
+        } catch (IOException e) {
+            throw new UsageException("cannot look for the due handlers of earlier runs: " + e.getMessage());
+        }
+        return due;
+    }
+
+    /** Leaves out the variables next to the playbook, which the inventories of different sites share. */
+    private static Set<Path> normalize(List<String> inventories) {
+        return inventories.stream()
+                .map(Path::of)
+                .filter(path -> !InventoryLoader.isVariablesDirectory(path))
+                .map(Path::normalize)
+                .collect(Collectors.toSet());
+    }
+
+    private static List<String> listHosts(RunStore store, String run) {
+        return ((RunEvent.RunBegan) store.readEventsBeforeCorruption(run).getFirst()).hosts();
+    }
+
+    private static boolean hasEndedAs(List<RunEvent> events, RunEvent.ExitState ending) {
+        return events.getLast() instanceof RunEvent.RunEnded ended && ended.ending() == ending;
+    }
+
+    /** An unfinished run has lost its locks if another run can start, and then keeps its changes too. */
+    private static boolean keepsChanges(List<RunEvent> events, RunState state) {
+        return state.plan().isPresent()
+                && !hasEndedAs(events, RunEvent.ExitState.ROLLED_BACK)
+                && !hasEndedAs(events, RunEvent.ExitState.SUCCEEDED);
+    }
+
+    private static boolean hasInterpreterReport(List<RunEvent> events, RunState state) {
+        var failures = state.failures().current();
+        return state.resultsLength() > 0
+                && !failures.isEmpty()
+                && (listTasks(events).isEmpty()
+                        || failures.getFirst().report().tasks().isPresent());
+    }
+
+    /** Returns the hosts on which one run has left a handler due, by the name of the handler. */
+    public static Map<String, List<String>> listDue(List<RunEvent> events) {
+        var state = JournalFile.replayEvents(events);
+        if (!keepsChanges(events, state)) {
+            return Map.of();
+        }
+        if (hasInterpreterReport(events, state)) {
+            return state.failures().dueHandlers();
+        }
+        // A saved plan runs without the interpreter, so only its steps show what is due.
+        var due = new TreeMap<String, List<String>>();
+        var tasks = listTasks(events);
+        for (var task : tasks) {
+            for (var host : task.hosts()) {
+                boolean isNotified = host.notifiers().isEmpty()
+                        || host.notifiers().stream().anyMatch(step -> hasChanged(state, step));
+                if (isNotified
+                        && host.items().stream()
+                                .flatMap(item -> item.steps().stream())
+                                .anyMatch(step -> isPendingHandler(state, step.step(), step.host()))) {
+                    add(due, task.name(), host.name());
+                }
+            }
+        }
+        for (var step : tasks.isEmpty() ? state.listPlannedSteps() : List.<RunPlan.Step>of()) {
+            step.actions().keySet().stream()
+                    .filter(host -> isPendingHandler(state, step.index(), host) && !state.skipsHandler(step, host))
+                    .forEach(host -> add(due, step.name(), host));
+        }
+        return due;
+    }
+
+    private static List<TaskRecord> listTasks(List<RunEvent> events) {
+        var tasks = new TreeMap<Integer, TaskRecord>();
+        for (var event : events) {
+            var review = event instanceof RunEvent.RunPlanned planned
+                    ? planned.review()
+                    : event instanceof RunEvent.StagePlanned staged
+                            ? staged.review()
+                            : Optional.<RunEvent.PlanReview>empty();
+            review.flatMap(RunEvent.PlanReview::tasks)
+                    .ifPresent(records -> records.forEach(task -> tasks.put(task.number(), task)));
+        }
+        return List.copyOf(tasks.values());
+    }
+
+    private static boolean hasChanged(RunState state, TaskRecord.StepOnHost notifier) {
+        var step = state.steps().get(notifier.step());
+        return step != null
+                && step.hasAction(notifier.host(), (_, status) -> status.hasBegun())
+                && !state.hasChangedNothing(new HandlerTrigger(notifier.step(), notifier.host()));
+    }
+
+    private static boolean isPendingHandler(RunState state, int index, String host) {
+        var planned = state.listPlannedSteps().get(index);
+        var started = state.steps().get(index);
+        return planned.roles().contains(Planner.HANDLER)
+                && !planned.actionsOn(host).isEmpty()
+                && (started == null || started.hasAction(host, (_, status) -> !status.hasSucceeded()));
+    }
+
+    private static void add(Map<String, List<String>> due, String handler, String host) {
+        var hosts = due.computeIfAbsent(handler, _ -> new ArrayList<>());
+        if (!hosts.contains(host)) {
+            hosts.add(host);
+        }
+    }
+
+    /** Returns an error if a run on the given hosts would succeed without a handler that it has inherited. */
+    public static Optional<Problem> findDropped(
+            InheritedHandlers inherited,
+            Collection<String> hosts,
+            RunbookLoadRequest request,
+            RunbookLoadResult.LoadedRunbook loaded) {
+        var dropped = new ArrayList<String>();
+        inherited.due().forEach((handler, notified) -> {
+            var missing = new TreeSet<>(notified);
+            missing.removeIf(host -> !hosts.contains(host) || inherited.isFound(handler, host));
+            if (!missing.isEmpty()) {
+                dropped.add("\"" + handler + "\" on " + String.join(", ", missing));
+            }
+        });
+        var codes = new ArrayList<>(
+                AllowedProblems.listCodes(request).stream().map(String::valueOf).toList());
+        if (dropped.isEmpty() || codes.contains(AllowedProblems.HANDLER_DUE)) {
+            return Optional.empty();
+        }
+        codes.add(AllowedProblems.HANDLER_DUE);
+        var command = SuggestedCommand.apply(request.runbook().toString())
+                .withInputs(RecordedArguments.listPrintableVariables(
+                        request, !loaded.runbook().inputs().isEmpty()))
+                .withInputs("allow=" + String.join(",", codes))
+                .with(RecordedArguments.of(request, loaded).listSelectionOptions());
+        return Optional.of(Problem.onCommandLine(
+                AllowedProblems.HANDLER_DUE,
+                "an earlier run has left handlers due that this run would not execute: " + String.join("; ", dropped),
+                "restore the handlers under their earlier names. To drop them instead, do their work by hand, and run "
+                        + command.inBackticks()));
+    }
+}

@@ -1,0 +1,117 @@
+package dev.runbook.engine.interpreter.run;
+
+import dev.runbook.api.module.ModuleCall;
+import dev.runbook.engine.formats.yaml.YamlValue;
+import dev.runbook.engine.interpreter.model.Task;
+import dev.runbook.engine.interpreter.modules.ControlCall;
+import dev.runbook.engine.interpreter.variables.TaskScope;
+import dev.runbook.engine.language.TaskOrigin;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * Finds the guards of a task, which are the reading tasks whose results may decide whether the task runs. It follows the
+ * names in the text, because an evaluation ends at the first value that is not known yet. It may find too many guards.
+ */
+final class GuardTracker {
+    private static final Pattern WORD = Pattern.compile("\\w+");
+
+    private final Map<String, Set<TaskOrigin>> readsByVariable = new HashMap<>();
+
+    /** The guards of the open includes, and of the tasks that could have ended the play. */
+    private final Set<TaskOrigin> inherited = new HashSet<>();
+
+    /** Returns the reads on which the conditions and the loop of a task rest. */
+    Set<TaskOrigin> listGuards(Task task, TaskScope scope) {
+        var deciding = new ArrayList<>(task.listConditions());
+        for (var entry : task.own().entries()) {
+            if (entry.name().equals("loop") || entry.name().startsWith("with_")) {
+                deciding.add(entry.value());
+            }
+        }
+        var guards = listReads(deciding, scope);
+        guards.addAll(inherited);
+        return guards;
+    }
+
+    private Set<TaskOrigin> listReads(List<YamlValue> values, TaskScope scope) {
+        var reads = new HashSet<TaskOrigin>();
+        var seen = new HashSet<String>();
+        var open = new ArrayDeque<>(values);
+        while (!open.isEmpty() && !readsByVariable.isEmpty()) {
+            for (var scalar : open.pop().streamScalars().toList()) {
+                for (var match = WORD.matcher(scalar.text()); match.find(); ) {
+                    if (seen.add(match.group())) {
+                        reads.addAll(readsByVariable.getOrDefault(match.group(), Set.of()));
+                        scope.findDefinition(match.group()).ifPresent(open::add);
+                    }
+                }
+            }
+        }
+        return reads;
+    }
+
+    /**
+     * Notes the variables that a task has set.
+     *
+     * @param name the name that the steps of the task have
+     * @param alwaysFails whether the task fails unless it is skipped
+     */
+    void record(Task task, String name, TaskScope scope, List<TaskRun> runs, boolean alwaysFails) {
+        var variables = new HashSet<String>();
+        task.findRegister().ifPresent(variables::add);
+        boolean isRead = !task.findConstantCondition("changed_when").orElse(true) || hasArgument(task, "read_only");
+        boolean mayEndPlay = alwaysFails || hasArgument(task, "that");
+        for (var run : runs) {
+            for (var item : run.items) {
+                variables.addAll(item.result.facts.keySet());
+                variables.addAll(item.result.variables.keySet());
+                var call = item.findCall().orElse(null);
+                isRead |= call instanceof ModuleCall.Command command
+                        ? command.action().isObservation()
+                        : task.findRegister().isPresent()
+                                && item.result.steps.stream()
+                                        .anyMatch(step -> step.content().isReadOnly());
+                mayEndPlay |= call instanceof ControlCall.Meta(var action) && action.startsWith("end_");
+            }
+        }
+        if (variables.isEmpty() && !mayEndPlay) {
+            return;
+        }
+        var sources = new ArrayList<>(task.listConditions());
+        sources.add(task.own());
+        var reads = listReads(sources, scope);
+        if (isRead) {
+            reads.add(new TaskOrigin(name, task.formatLocation()));
+        }
+        if (mayEndPlay) {
+            inherited.addAll(reads);
+        }
+        if (!reads.isEmpty()) {
+            variables.forEach(variable -> readsByVariable
+                    .computeIfAbsent(variable, _ -> new HashSet<>())
+                    .addAll(reads));
+        }
+    }
+
+    private static boolean hasArgument(Task task, String name) {
+        return task.getCall().value() instanceof YamlValue.Mapping arguments
+                && arguments.findMappingEntry(name).isPresent();
+    }
+
+    /** Runs the tasks of a dynamic include, which do not inherit its conditions. */
+    void runGuardedBy(Set<TaskOrigin> guards, Runnable work) {
+        var added = guards.stream().filter(inherited::add).toList();
+        try {
+            work.run();
+        } finally {
+            added.forEach(inherited::remove);
+        }
+    }
+}
