@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
@@ -158,9 +159,31 @@ class DoctorExternalTest {
                 .expect(ExitCode.PREFLIGHT);
         System.out.println(refused);
         assertThat(refused.stderr()).contains("[database-deleted]", "do not stop that member");
+        var restoreOther = cluster.applyArguments(
+                Path.of("restore"), LoginAccount.OPS, "snapshot=" + saveSnapshotOfOtherHistory());
+        assertThat(operator.program()
+                        .run(restoreOther)
+                        .expect(ExitCode.PREFLIGHT)
+                        .stderr())
+                .contains("[database-deleted]", "the snapshot has another history");
         operator.followFirstStep(operator.expectCause(".*the data files were deleted.*"));
 
         assertThat(cluster.fleet().getValue(etcd3, "later")).contains("kept");
+    }
+
+    /** Saves a snapshot of a new cluster that has a higher revision than the tested one. */
+    private Path saveSnapshotOfOtherHistory() throws IOException {
+        var encoded = etcd3.exec("""
+                set -e; cd "$(mktemp -d)"
+                timeout 60 etcd --listen-client-urls http://127.0.0.1:12379 --advertise-client-urls http://127.0.0.1:12379 \\
+                    --listen-peer-urls http://127.0.0.1:12380 >/dev/null 2>&1 &
+                until curl -fs http://127.0.0.1:12379/health >/dev/null; do sleep 0.2; done
+                curl -fs -d '{"key":"YQ=="}' 'http://127.0.0.1:12379/v3/kv/put?[1-500]' >/dev/null
+                etcdctl --endpoints 127.0.0.1:12379 snapshot save other.db >/dev/null
+                kill $!; base64 other.db
+                """).requireSuccess("save another history");
+        return Files.write(
+                directory.resolve("other.db"), Base64.getMimeDecoder().decode(encoded));
     }
 
     @Test

@@ -13,6 +13,8 @@ import dev.runbook.fleet.TestClusterNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -110,9 +112,23 @@ class UpgradeRecoveryTest {
             assertThat(hasV2DataForEtcdutl(node)).isTrue();
             assertThat(program.run(stage).expect(ExitCode.PREFLIGHT).stderr()).contains("[v2-data]");
 
+            var snapshot = directory.resolve("v2.db");
+            program.run(members.applyArguments(Path.of("backup"), LoginAccount.ROOT, "to=" + snapshot))
+                    .expect(ExitCode.DONE);
+            var restore = new ArrayList<>(
+                    members.applyArguments(Path.of("restore"), LoginAccount.ROOT, "snapshot=" + snapshot));
+            restore.set(0, "plan");
+            restore.removeAll(List.of("-y", "--yes"));
+            var enableV2 = "echo ETCD_ENABLE_V2=true >>/etc/default/etcd; systemctl restart etcd";
+            node.exec(enableV2).requireSuccess("enable the v2 API");
+            assertThat(program.run(restore).expect(ExitCode.PREFLIGHT).stderr())
+                    .contains("[v2-keys-deleted]", "-e allow=v2-keys-deleted");
+
             sendV2Request(node, "DELETE");
             program.run(stage).expect(ExitCode.DONE);
             assertThat(hasV2DataForEtcdutl(node)).isFalse();
+            node.exec(enableV2).requireSuccess("enable the v2 API");
+            program.run(restore).expect(ExitCode.DONE);
         }
     }
 

@@ -9,6 +9,7 @@ import dev.runbook.engine.runtime.facts.FactGatherer;
 import dev.runbook.engine.runtime.facts.FactProvider;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.availability.SystemStepRule;
+import dev.runbook.etcd.cluster.checks.RestoreLossCheck;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.gather.ClusterFactCollector;
@@ -99,6 +100,7 @@ public final class ClusterFactProvider implements FactProvider {
         for (var capability : EtcdPlugin.CAPABILITIES) {
             facts = capability.gatherRequested(facts, requests, sources);
         }
+        facts = RestoreLossCheck.gather(facts, requests, sources.fleet(), CachingSnapshotReader.of(sources.files()));
         // New hosts have an encryption configuration only now.
         return KmsKeyCheck.gather(
                 facts,

@@ -10,6 +10,7 @@ import dev.runbook.engine.runtime.plan.PlannedStep;
 import dev.runbook.etcd.backup.actions.BackupAction;
 import dev.runbook.etcd.backup.actions.StreamSnapshot;
 import dev.runbook.etcd.cluster.availability.SystemStepRule;
+import dev.runbook.etcd.cluster.datadir.RecoverySource;
 import dev.runbook.etcd.cluster.downtime.EstimatedApiDowntime;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
@@ -258,6 +259,10 @@ final class EtcdPlanAssessment {
                 lines.addAll(capability.describeWayBack(recorded));
             }
             return List.copyOf(lines);
+        }
+        if (plan.warnings().stream().anyMatch(problem -> problem.code().equals(RecoverySource.DELETED_DATABASE_CODE))) {
+            return List.of(
+                    "Once etcd has stopped, neither a rollback nor a revert brings back the writes in the deleted database.");
         }
         boolean keepsData = hasRole(ControlPlaneRoles.SAVES_SNAPSHOT)
                 || !ReplacedDataFinder.findReplacedData(recorded).isEmpty();

@@ -135,6 +135,7 @@ public final class PreflightStep extends ControlPlaneStep<PreflightStep.Paramete
         var requests = new ArrayList<FactRequest>(List.of(
                 new ClusterFactRequest.StoppedMembersRequest(), new ClusterFactRequest.ExcludedMembersRequest()));
         parameters.snapshot().ifPresent(path -> requests.add(new KmsKeyCheck.Request(path)));
+        parameters.snapshot().ifPresent(path -> requests.add(new RestoreLossCheck.Request(path)));
         return requests;
     }
 

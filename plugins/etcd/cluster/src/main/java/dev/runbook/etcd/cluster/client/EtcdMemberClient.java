@@ -75,6 +75,11 @@ public interface EtcdMemberClient extends AutoCloseable {
     /** Returns the member's metrics in the Prometheus text format. */
     String fetchMetrics() throws MemberUnreachableException;
 
+    /** Returns whether the v2 API has any key, or requires a login. */
+    default boolean hasV2Keys() throws MemberUnreachableException {
+        throw new MemberUnreachableException("the v2 API of this member cannot be read");
+    }
+
     @Override
     void close();
 

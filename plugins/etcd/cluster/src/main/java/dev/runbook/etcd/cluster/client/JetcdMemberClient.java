@@ -147,6 +147,11 @@ record JetcdMemberClient(ReadOnlyEtcdClient reader, MetricsClient metrics, Optio
     }
 
     @Override
+    public boolean hasV2Keys() throws MemberUnreachableException {
+        return executeRequest(metrics::hasV2Keys);
+    }
+
+    @Override
     public void close() {
         tunnel.ifPresentOrElse(used -> used.release(this), this::closeConnection);
     }

@@ -9,10 +9,25 @@ import java.net.SocketTimeoutException;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
 
-/** Reads a member's metrics page. */
+/** Reads the pages that a member serves over plain HTTP requests: its metrics and the v2 API. */
 record MetricsClient(MemberDialer.MemberEndpoint route, Optional<TlsMaterial> tls) {
     /** Fetches the metrics page in the Prometheus text format. */
     String fetchMetricsPage() throws EtcdClientException {
+        var response = get("/metrics");
+        if (response.status() != 200) {
+            throw new EtcdClientException(new EtcdClientException.ServerErrorReason(
+                    response.statusLine(), "no metrics are available at the etcd member's metrics URL"));
+        }
+        return response.body();
+    }
+
+    boolean hasV2Keys() throws EtcdClientException {
+        var response = get("/v2/keys/");
+        return response.status() == 401
+                || (response.status() == 200 && response.body().contains("\"nodes\":[{"));
+    }
+
+    private TunnelledHttpClient.Response get(String path) throws EtcdClientException {
         var member = route.access();
         var name = member.host() + ":" + member.port();
         try (var http = new TunnelledHttpClient(
@@ -20,12 +35,7 @@ record MetricsClient(MemberDialer.MemberEndpoint route, Optional<TlsMaterial> tl
                 InetSocketAddress.createUnresolved(member.host(), member.port()),
                 tls.isPresent() ? Optional.of(tls.get().createSslContext()) : Optional.empty(),
                 JetcdMemberDialer.DEADLINE)) {
-            var response = http.get("/metrics");
-            if (response.status() != 200) {
-                throw new EtcdClientException(new EtcdClientException.ServerErrorReason(
-                        response.statusLine(), "no metrics are available at the etcd member's metrics URL"));
-            }
-            return response.body();
+            return http.get(path);
         } catch (SocketTimeoutException e) {
             throw new EtcdClientException(
                     new EtcdClientException.RequestTimeoutReason(name, JetcdMemberDialer.DEADLINE));

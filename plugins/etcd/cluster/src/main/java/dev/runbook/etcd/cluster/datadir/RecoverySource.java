@@ -181,30 +181,43 @@ public sealed interface RecoverySource {
 
     /** Returns an error if stopping the members would destroy writes that neither the snapshot nor any file has. */
     static Optional<Problem> checkDeletedDatabases(ClusterFacts cluster, SnapshotFacts snapshot) {
-        var hosts = List.copyOf(cluster.hosts().values());
-        for (var host : hosts) {
-            if (!host.isRunningWithoutDatabase()) {
-                continue;
-            }
-            var status = host.memberStatus().orElseThrow();
-            long revision = status.revision();
-            if (revision > Math.max(1, snapshot.revision())
-                    && !hasMemberFilesAt(hosts, revision)
-                    && !hasMajorityWithDatabase(hosts, status)) {
-                return Optional.of(Problem.onCommandLine(
-                        DELETED_DATABASE_CODE,
-                        "the member on " + host.host() + " runs at revision " + revision + ", but its database is"
-                                + " missing from "
-                                + host.member().orElseThrow().data().path()
-                                + ". The restore would destroy the only copy of the writes after revision "
-                                + snapshot.revision(),
-                        "do not stop that member. "
-                                + SuggestedCommand.of("doctor").withInventory().inBackticks()
-                                + " shows how to save its data. To discard those writes, pass -e allow="
-                                + DELETED_DATABASE_CODE));
-            }
+        return cluster.hosts().values().stream()
+                .filter(host -> hasOnlyCopyInDeletedDatabase(cluster, host)
+                        && host.memberStatus().orElseThrow().revision() > snapshot.revision())
+                .findFirst()
+                .map(host -> describeDeletedDatabase(host, "the writes after revision " + snapshot.revision()));
+    }
+
+    /** Returns whether a member runs on a deleted database with writes that no file of its cluster has. */
+    static boolean hasOnlyCopyInDeletedDatabase(ClusterFacts cluster, HostFacts host) {
+        if (!host.isRunningWithoutDatabase()) {
+            return false;
         }
-        return Optional.empty();
+        var status = host.memberStatus().orElseThrow();
+        // The revisions of another cluster stand for other writes.
+        var hosts = cluster.hosts().values().stream()
+                .filter(other -> ofMember(other).stream()
+                        .allMatch(data ->
+                                data.clusterId().isEmpty() || data.clusterId().equals(status.clusterId())))
+                .toList();
+        return status.revision() > 1
+                && !hasMemberFilesAt(hosts, status.revision())
+                && !hasMajorityWithDatabase(hosts, status);
+    }
+
+    static Problem describeDeletedDatabase(HostFacts host, String lostWrites) {
+        return Problem.onCommandLine(
+                DELETED_DATABASE_CODE,
+                "the member on " + host.host() + " runs at revision "
+                        + host.memberStatus().orElseThrow().revision()
+                        + ", but its database is missing from "
+                        + host.member().orElseThrow().data().path()
+                        + ". The restore would destroy the only copy of " + lostWrites,
+                "do not stop that member. "
+                        + SuggestedCommand.of("doctor").withInventory().inBackticks()
+                        + " shows how to save its data. To discard those writes, run "
+                        + SuggestedCommand.repeatWith("allow=" + DELETED_DATABASE_CODE)
+                                .inBackticks());
     }
 
     /**

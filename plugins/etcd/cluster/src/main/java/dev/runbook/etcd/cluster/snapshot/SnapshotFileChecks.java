@@ -3,6 +3,7 @@ package dev.runbook.etcd.cluster.snapshot;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.ControllerFileAccess;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.snapshot.SnapshotReader.SnapshotReadResult.UnusableSnapshot;
 import dev.runbook.etcd.core.config.startup.EtcdFlags;
 import java.nio.file.Path;
@@ -13,11 +14,15 @@ import java.util.Optional;
 public final class SnapshotFileChecks {
     private SnapshotFileChecks() {}
 
+    public static boolean servesV2Api(MemberFacts member) {
+        return EtcdFlags.normalizeBoolean(member.flags().getOrDefault("enable-v2", "false"))
+                .equals(Optional.of("true"));
+    }
+
     /** Returns a warning if a member serves the v2 API, whose keys are outside the database (etcd issue 6363). */
     public static Optional<Problem> checkV2Api(ClusterFacts cluster) {
         return cluster.members().stream()
-                .filter(member -> EtcdFlags.normalizeBoolean(member.flags().getOrDefault("enable-v2", "false"))
-                        .equals(Optional.of("true")))
+                .filter(SnapshotFileChecks::servesV2Api)
                 .findFirst()
                 .map(member -> Problem.onCommandLine(
                                 "v2-keys-not-in-snapshot",
