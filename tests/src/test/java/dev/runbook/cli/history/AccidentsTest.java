@@ -160,7 +160,9 @@ class AccidentsTest {
                         .expect(ExitCode.DONE)
                         .stdout())
                 .contains("+ ConfigMap lost/web", "+ Deployment.apps lost/web");
-        cluster.followUndo(history, "--from=" + directory.resolve("old.db")).expect(ExitCode.DONE);
+        cluster.followUndo(
+                        history, "--from=" + directory.resolve("old.db"), "--allow=outdated-values,estimated-revisions")
+                .expect(ExitCode.DONE);
         assertThat(lost.readState()).isEqualTo(before);
     }
 

@@ -18,7 +18,9 @@ final class KeptRevisions {
         }
     }
 
-    private final Map<Replacement, Long> revisions = new HashMap<>();
+    private record Revision(long number, LoggedChange.Source source) {}
+
+    private final Map<Replacement, Revision> revisions = new HashMap<>();
 
     /** Most histories have no estimates, so the files are read on demand. */
     private List<ChangeFile> unread;
@@ -33,13 +35,15 @@ final class KeptRevisions {
             return change;
         }
         for (var file : unread) {
-            file.forEachChange(kept -> revisions.putIfAbsent(Replacement.of(kept), kept.revision()));
+            file.forEachChange(
+                    kept -> revisions.putIfAbsent(Replacement.of(kept), new Revision(kept.revision(), kept.source())));
         }
         unread = List.of();
+        var kept = revisions.getOrDefault(Replacement.of(change), new Revision(change.revision(), change.source()));
         return new LoggedChange(
                 change.index(),
-                revisions.getOrDefault(Replacement.of(change), change.revision()),
-                change.source(),
+                kept.number(),
+                kept.source() == change.source() ? change.source() : LoggedChange.Source.LOG,
                 change.kind(),
                 change.key(),
                 change.value(),
