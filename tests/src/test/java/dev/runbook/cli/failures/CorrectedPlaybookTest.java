@@ -411,7 +411,7 @@ class CorrectedPlaybookTest {
     @ValueSource(strings = {"{debug: {msg: x}}", "{lineinfile: {path: /srv/conf, line: extra}}"})
     void refusesToEraseWhatAScriptHasAppended(String later) throws IOException {
         stop("", """
-                - {name: Configure, copy: {dest: /srv/conf, content: "{{ port }}\\n"}}
+                - {name: Configure, copy: {dest: /srv/conf, content: "port {{ port }}\\n"}}
                 - {name: Append, shell: "cd /srv; echo key >>conf"}
                 - %s
                 - {name: Mark, command: "LOG mark bad HOST"}
@@ -419,7 +419,7 @@ class CorrectedPlaybookTest {
 
         assertThat(resume("-e", "port=81").expect(ExitCode.BAD_INPUT).stderr())
                 .contains("\"Configure\" would overwrite a file on a, b", "-e port=81 -e allow=file-rewritten");
-        assertThat(hosts.resolve("a", "/srv/conf")).content().startsWith("80\nkey");
+        assertThat(hosts.resolve("a", "/srv/conf")).content().startsWith("port 80\nkey");
     }
 
     /** Requires that a resume is refused, and names exactly the codes with which it then succeeds. */
