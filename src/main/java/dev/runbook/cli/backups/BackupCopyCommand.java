@@ -8,6 +8,7 @@ import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.formats.text.ByteSizeFormatter;
 import dev.runbook.engine.formats.text.CountFormatter;
+import dev.runbook.etcd.backup.LossReport;
 import dev.runbook.etcd.backup.catalog.Backup;
 import dev.runbook.etcd.backup.catalog.BackupCatalog;
 import dev.runbook.etcd.backup.catalog.BackupCopier;
@@ -24,6 +25,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -73,11 +75,31 @@ final class BackupCopyCommand extends AbstractBackupReadingCommand {
                 }
             }
             try (var opened = BackupHandle.find(terminal, stores, from)) {
-                var backup = opened.backup();
-                var cluster = new ClusterBackupCatalog(backup.name().cluster(), List.of(backup), List.of());
-                return copy(terminal, opened.store(), target, List.of(cluster));
+                var selected = Stream.concat(listBeforeLoss(opened).stream(), Stream.of(opened.backup()))
+                        .map(backup -> new ClusterBackupCatalog(backup.name().cluster(), List.of(backup), List.of()))
+                        .toList();
+                return copy(terminal, opened.store(), target, selected);
             }
         }
+    }
+
+    /** Returns the backups without which a backup from after an open loss would become {@code latest} in the copy. */
+    private List<Backup> listBeforeLoss(BackupHandle opened) throws IOException {
+        var backup = opened.backup();
+        if (backup.findSnapshotManifest()
+                .flatMap(manifest -> LossReport.of(from, manifest))
+                .isEmpty()) {
+            return List.of();
+        }
+        return BackupCatalog.read(
+                        opened.store(),
+                        stores.readAllowedSigners(),
+                        environment.clock().instant())
+                .clusters()
+                .stream()
+                .flatMap(cluster -> cluster.losses().listOpen(backup).stream())
+                .map(BackupCopier::selectCompleteParts)
+                .toList();
     }
 
     private List<ClusterBackupCatalog> readClusters(Terminal terminal, BackupStore source) throws IOException {
@@ -104,18 +126,20 @@ final class BackupCopyCommand extends AbstractBackupReadingCommand {
                 .flatMap(cluster -> cluster.backups().stream())
                 .map(backup -> all ? BackupCopier.selectCompleteParts(backup) : backup)
                 .toList();
-        var logs = new LinkedHashMap<String, LogCopier>();
+        var logs = new LinkedHashMap<LogCopier, String>();
         for (var cluster : clusters) {
             var log = StoredLog.read(
                     source,
                     cluster,
                     stores.readAllowedSigners(),
                     environment.clock().instant());
-            var base = all ? Optional.<Backup>empty() : Optional.of(backups.getFirst());
+            var base = all
+                    ? Optional.<Backup>empty()
+                    : Optional.of(cluster.backups().getFirst());
             if (base.filter(Backup::isHidden).isPresent()) {
                 log.addEarlierVersions(source);
             }
-            logs.put(cluster.name(), new LogCopier(source, target, log, base));
+            logs.put(new LogCopier(source, target, log, base), cluster.name());
         }
         // A deleted backup that is copied into its own store shows nobody anything new.
         if (!unencrypted && !source.url().equals(target.url())) {
@@ -123,7 +147,7 @@ final class BackupCopyCommand extends AbstractBackupReadingCommand {
                     .filter(copier::addsUnencryptedPart)
                     .map(backup -> backup.name().baseName())
                     .findFirst()
-                    .or(() -> logs.values().stream()
+                    .or(() -> logs.keySet().stream()
                             .filter(LogCopier::hasUnencryptedPiece)
                             .map(_ -> "the shipped log")
                             .findFirst()));
@@ -150,7 +174,7 @@ final class BackupCopyCommand extends AbstractBackupReadingCommand {
             }
         }
         for (var log : logs.entrySet()) {
-            if (!log.getValue().isEmpty() && !copyLog(terminal, log.getKey(), target, log.getValue())) {
+            if (!log.getKey().isEmpty() && !copyLog(terminal, log.getValue(), target, log.getKey())) {
                 result = ExitCode.BAD_INPUT;
             }
         }

@@ -144,6 +144,9 @@ class CreateCommandTest {
         var failed = create(endpoint, "--encrypt-to", store.recipient()).expect(ExitCode.STUCK);
         var hint = Pattern.compile("`runbook backups (accept \\S+)`").matcher(failed.stderr());
         assertThat(hint.find()).as(failed.stderr()).isTrue();
+        var second = store.directory().resolveSibling("second").toString();
+        run("copy", hint.group(1).substring("accept ".length()), second).expect(ExitCode.DONE);
+        assertThat(run("verify", second).expect(ExitCode.BAD_INPUT).stderr()).contains("the cluster has lost data");
         run(hint.group(1).split(" ")).expect(ExitCode.DONE);
 
         assertThat(create(endpoint, "--encrypt-to", store.recipient())
