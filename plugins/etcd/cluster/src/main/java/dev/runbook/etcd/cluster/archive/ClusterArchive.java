@@ -1,5 +1,6 @@
 package dev.runbook.etcd.cluster.archive;
 
+import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.engine.crypto.AgeDecryptionKeys;
@@ -88,6 +89,20 @@ public final class ClusterArchive {
     /** Returns the timelines. The one that began last comes first. */
     public List<Timeline> timelines() {
         return timelines;
+    }
+
+    /** Returns the size of a file on its host, in bytes. */
+    public long readSize(ArchivedFile file) throws IOException {
+        try {
+            if (new CachingHostQueryClient(fleet.node(file.host()))
+                            .queryUncached(new HostQuery.FileStatQuery(file.path()))
+                    instanceof HostQueryResult.PathInfo info) {
+                return info.size();
+            }
+        } catch (NodeUnreachableException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        throw new IOException(file.describe() + " is unreadable or was just removed");
     }
 
     /** Streams the decompressed content of a file. Reading fails if a compressed file is truncated or corrupt. */

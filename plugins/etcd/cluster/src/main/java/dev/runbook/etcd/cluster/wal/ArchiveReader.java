@@ -385,7 +385,14 @@ public final class ArchiveReader {
                 count = source.readNBytes(chunk, 0, CHUNK_BYTES);
                 file.output().write(chunk, 0, count);
             } while (count == CHUNK_BYTES && !Arrays.equals(chunk, zeros));
-            var content = new WriteAheadLog.Segment(segment.name(), file.map());
+            var bytes = file.map();
+            // An uncompressed segment has no trailer, so a failed read would look like the end of the log.
+            if (count < CHUNK_BYTES
+                    && segment.path().endsWith(".wal")
+                    && bytes.byteSize() < archive.readSize(segment)) {
+                throw new IOException("the download of " + segment.describe() + " ended early");
+            }
+            var content = new WriteAheadLog.Segment(segment.name(), bytes);
             downloaded.put(segment, content);
             return content;
         }

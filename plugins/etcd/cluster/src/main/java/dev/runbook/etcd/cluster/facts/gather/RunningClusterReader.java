@@ -15,6 +15,7 @@ import dev.runbook.etcd.core.copies.DataFingerprint;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Reads the evidence with which the members that have a leader are compared, with each other and with other copies. */
 public record RunningClusterReader(NodeSet fleet, ClusterFacts facts) {
@@ -64,6 +65,7 @@ public record RunningClusterReader(NodeSet fleet, ClusterFacts facts) {
                                 : ClusterFactCollector.addMemberDataOnDisk(fleet, host))
                         .surviving().orElse(List.of()).stream()
                                 .filter(data -> !serves || data instanceof DataCopy)
+                                .flatMap(data -> addReadablePart(host, data))
                                 .map(data -> switch (data) {
                                     case RecoverableData own -> addCluster(own);
                                     case DataCopy copy
@@ -77,6 +79,15 @@ public record RunningClusterReader(NodeSet fleet, ClusterFacts facts) {
             }
         }
         return new RunningClusterReader(fleet, result).addOrigins();
+    }
+
+    /** The readable part of a member's data may already show writes that the running cluster lacks. */
+    private static Stream<MemberDataOnDisk> addReadablePart(HostFacts host, MemberDataOnDisk data) {
+        return data instanceof MemberDataOnDisk.UnreadData(var directory, var _, var part)
+                        && directory.equals(host.member().orElseThrow().data().path())
+                        && host.findOwnData().isEmpty()
+                ? Stream.concat(Stream.of(data), part.stream())
+                : Stream.of(data);
     }
 
     /** Adds where the data of each member comes from, if the members form several sides. */
