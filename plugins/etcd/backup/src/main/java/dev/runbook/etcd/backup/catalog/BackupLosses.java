@@ -239,6 +239,7 @@ public final class BackupLosses {
 
     /** Returns whether a run has restored the data from before a loss, and the restored cluster has no backup yet. */
     boolean isRestoredSince(Backup before, Backup after, List<Lineage> journals) {
+        long logged = findLoss(after).logged().getOrDefault(before.name().baseName(), before.revision());
         return journals.stream()
                 .flatMap(lineage -> lineage.records().stream())
                 .filter(record -> record.replaces().contains(StoredLog.getClusterId(after))
@@ -248,6 +249,7 @@ public final class BackupLosses {
                                         || snapshot.clusterId().equals(record.cluster())))
                 .flatMap(record -> record.restore().stream())
                 .anyMatch(restore -> restore.snapshot() == before.revision()
+                        || restore.snapshot() == logged
                         || (restore.snapshot() > before.revision() && before.revision() > after.revision()));
     }
 }

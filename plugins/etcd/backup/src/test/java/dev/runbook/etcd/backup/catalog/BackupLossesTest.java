@@ -195,13 +195,16 @@ class BackupLossesTest {
                     }))
                     .isEqualTo(choice.getValue());
         }
-        assertThat(findLatest(new SideEvidence() {
-                    @Override
-                    public List<Lineage> readJournalLineages() {
-                        return List.of(new Lineage(GOOD.restore("b", "cp1", BUMP + 50).records));
-                    }
-                }))
-                .isEqualTo(good);
+        assertThat(findLatest(withJournal(GOOD.restore("b", "cp1", BUMP + 50)))).isEqualTo(good);
+    }
+
+    private static SideEvidence withJournal(Cluster restored) {
+        return new SideEvidence() {
+            @Override
+            public List<Lineage> readJournalLineages() {
+                return List.of(new Lineage(restored.records));
+            }
+        };
     }
 
     @ParameterizedTest
@@ -255,6 +258,8 @@ class BackupLossesTest {
                         .listChoices()
                         .getFirst())
                 .contains("-e snapshot=/prod/" + good.baseName() + " -e until=60");
+        assertThat(findLatest(withJournal(GOOD.at(60).restore("b", "cp1", BUMP + 60))))
+                .isEqualTo(good);
     }
 
     @Test
