@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.engine.controller.runs.RunResult;
 import dev.runbook.engine.controller.testing.LocalShellsTestBase;
+import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.execute.UnknownOutcomeAction;
 import java.io.IOException;
@@ -237,6 +238,8 @@ class StoppedRunTest extends LocalShellsTestBase {
     void refusesResumeAfterAnotherRunHasChangedHosts(boolean isRevert) throws Exception {
         var playbook = PLAY + "    - shell: " + GATE + "\n";
         var stopped = apply(playbook);
+        // The other playbook replaces the file of the stopped run, and lacks its handler.
+        extraVariables.add(new RunbookLoadRequest.InputArgument("allow=handler-due", "-e"));
         if (isRevert) {
             revert(stopped.run(), Optional.empty());
         } else {
