@@ -1,20 +1,14 @@
 package dev.runbook.engine.language.inventory;
 
 import dev.runbook.api.model.SecretMasker;
-import java.io.File;
+import dev.runbook.engine.formats.io.LocalProgram;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -26,43 +20,21 @@ import tools.jackson.databind.json.JsonMapper;
  * @param variables the complete environment of the process
  */
 record InventoryProgram(Path executable, Path workingDirectory, Map<String, String> variables, Duration timeout) {
-    private static final int MAXIMUM_BYTES = 64 << 20;
     private static final int REPORTED_CHARACTERS = 600;
 
     /** Runs the program and returns the JSON object that it prints. The message of an exception never quotes standard output. */
     JsonNode run(List<String> arguments) throws IOException {
         var command = new ArrayList<>(arguments);
         command.addFirst(executable.toString());
-        var builder =
-                new ProcessBuilder(command).directory(workingDirectory.toFile()).redirectInput(new File("/dev/null"));
-        builder.environment().clear();
-        builder.environment().putAll(variables);
-        var process = builder.start();
-        long deadline = System.nanoTime() + timeout.toNanos();
         try {
-            var errors = startReading(process.getErrorStream());
-            var output = startReading(process.getInputStream()).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-            int status = process.onExit()
-                    .get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)
-                    .exitValue();
-            if (status != 0) {
-                throw new IOException(executable.getFileName() + " exited with status " + status
-                        + formatErrors(errors.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)));
+            var outcome = LocalProgram.run(command, workingDirectory, variables, "", timeout);
+            if (outcome.status() != 0) {
+                throw new IOException(executable.getFileName() + " exited with status " + outcome.status()
+                        + formatErrors(outcome.errors()));
             }
-            return parseObject(output).orElseThrow(() -> new IOException("the output is not a JSON object"));
+            return parseObject(outcome.output()).orElseThrow(() -> new IOException("the output is not a JSON object"));
         } catch (TimeoutException e) {
-            throw new IOException("timed out after " + timeout.toSeconds() + " s", e);
-        } catch (ExecutionException e) {
-            throw new IOException("cannot read the output: " + e.getMessage(), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted", e);
-        } finally {
-            if (process.isAlive()) {
-                var children = process.descendants().toList();
-                process.toHandle().destroyForcibly();
-                children.forEach(ProcessHandle::destroyForcibly);
-            }
+            throw new IOException(e.getMessage(), e);
         }
     }
 
@@ -85,16 +57,6 @@ record InventoryProgram(Path executable, Path workingDirectory, Map<String, Stri
                     + text.substring(text.length() - REPORTED_CHARACTERS);
         }
         return text.isEmpty() ? "" : ": " + text;
-    }
-
-    private static Future<String> startReading(InputStream stream) {
-        var task = new FutureTask<>(() -> {
-            try (stream) {
-                return new String(stream.readNBytes(MAXIMUM_BYTES), StandardCharsets.UTF_8);
-            }
-        });
-        Thread.ofPlatform().daemon().name("inventory-pipe").start(task);
-        return task;
     }
 
     /** Omits the environment variables, which may contain secrets. */

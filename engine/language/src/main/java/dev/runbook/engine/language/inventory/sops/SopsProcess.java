@@ -1,16 +1,12 @@
 package dev.runbook.engine.language.inventory.sops;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.concurrent.TimeUnit.NANOSECONDS;
-
+import dev.runbook.engine.formats.io.LocalProgram;
 import dev.runbook.engine.formats.io.SearchPath;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeoutException;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -53,7 +49,7 @@ final class SopsProcess {
         if (binary.isEmpty()) {
             return new NotInstalled();
         }
-        var builder = new ProcessBuilder(
+        var command = List.of(
                 binary.get().toString(),
                 // Decryption needs no configuration, but would fail on an invalid .sops.yaml in any parent directory.
                 "--config=/dev/null",
@@ -61,58 +57,19 @@ final class SopsProcess {
                 text.stripLeading().startsWith("{") ? "--input-type=json" : "--input-type=yaml",
                 "--output-type=json",
                 "/dev/stdin");
-        builder.environment().clear();
-        builder.environment().putAll(variables);
         try {
-            return awaitResult(builder.start(), text, timeout);
-        } catch (IOException | ExecutionException e) {
+            var outcome = LocalProgram.run(command, Path.of(""), variables, text, timeout);
+            return switch (outcome.status()) {
+                case 0 -> parseOutput(outcome.output());
+                // Standard error is shown only if sops had no key. Any later message could reveal decrypted data.
+                case COULD_NOT_RETRIEVE_KEY -> new NoKey(condenseReport(outcome.errors()));
+                case ERROR_DECRYPTING_MAC, ERROR_DECRYPTING_TREE, MAC_MISMATCH, MAC_NOT_FOUND -> new Modified();
+                default -> new Failed("sops exited with status " + outcome.status());
+            };
+        } catch (IOException e) {
             return new Failed("cannot run sops: " + e.getMessage());
         } catch (TimeoutException e) {
             return new TimedOut();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return new Failed("interrupted while waiting for sops");
-        }
-    }
-
-    private static Result awaitResult(Process process, String text, Duration timeout)
-            throws ExecutionException, InterruptedException, TimeoutException {
-        long deadline = System.nanoTime() + timeout.toNanos();
-        try {
-            // The write fails only if sops exits early, and then the exit status gives the reason.
-            var _ = startThread(() -> {
-                try (var input = process.getOutputStream()) {
-                    input.write(text.getBytes(UTF_8));
-                }
-                return true;
-            });
-            var output = startThread(process.getInputStream()::readAllBytes);
-            var errors = startThread(process.getErrorStream()::readAllBytes);
-            if (!process.waitFor(timeout)) {
-                return new TimedOut();
-            }
-            int status = process.exitValue();
-            if (status == 0) {
-                return parseOutput(output.get(deadline - System.nanoTime(), NANOSECONDS));
-            }
-            // Standard error is shown only if sops had no key. Any later message could reveal decrypted data.
-            if (status == COULD_NOT_RETRIEVE_KEY) {
-                return new NoKey(
-                        condenseReport(new String(errors.get(deadline - System.nanoTime(), NANOSECONDS), UTF_8)));
-            }
-            if (status == ERROR_DECRYPTING_MAC
-                    || status == ERROR_DECRYPTING_TREE
-                    || status == MAC_MISMATCH
-                    || status == MAC_NOT_FOUND) {
-                return new Modified();
-            }
-            return new Failed("sops exited with status " + status);
-        } finally {
-            if (process.isAlive()) {
-                var helpers = process.descendants().toList();
-                process.toHandle().destroyForcibly();
-                helpers.forEach(ProcessHandle::destroyForcibly);
-            }
         }
     }
 
@@ -125,18 +82,12 @@ final class SopsProcess {
                 .strip();
     }
 
-    private static Result parseOutput(byte[] json) {
+    private static Result parseOutput(String json) {
         try {
             return new Decrypted(JsonMapper.shared().readTree(json));
         } catch (JacksonException e) {
             // The parser's message can quote the plaintext.
             return new Failed("sops did not print valid JSON");
         }
-    }
-
-    private static <T> Future<T> startThread(Callable<T> work) {
-        var task = new FutureTask<>(work);
-        Thread.ofPlatform().daemon().name("sops-pipe").start(task);
-        return task;
     }
 }
