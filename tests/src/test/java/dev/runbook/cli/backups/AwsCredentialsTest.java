@@ -138,7 +138,7 @@ class AwsCredentialsTest {
                 "&profile=web",
                 Map.of(
                         "AWS_ENDPOINT_URL_STS",
-                        "http://sts.invalid/sts",
+                        "http://sts.invalid",
                         "HTTP_PROXY",
                         "127.0.0.1:" + server.getAddress().getPort(),
                         "NO_PROXY",
@@ -165,7 +165,7 @@ class AwsCredentialsTest {
                 {"roleCredentials": {"accessKeyId": "sso-%s", "secretAccessKey": "zq-secret", "sessionToken": "zq-session",
                  "expiration": 7258118400000}}""".formatted(String.valueOf(headers.getFirst("x-amz-sso_bearer_token"))
                         .replace("zq-", ""));
-            case "/", "/sts" ->
+            case "/" ->
                 """
                 <%1$sResponse><%1$sResult><Credentials><AccessKeyId>role-of-%2$s</AccessKeyId>
                 <SecretAccessKey>zq-role-secret</SecretAccessKey><SessionToken>zq-role-session</SessionToken>

@@ -87,7 +87,9 @@ public final class S3Connections implements UrlConnectionFactory {
 
     private HttpURLConnection openThrough(URI proxy, URI server) throws IOException {
         var address = InetSocketAddress.createUnresolved(proxy.getHost(), ProxyRules.getPort(proxy));
-        var connection = (HttpURLConnection) server.toURL().openConnection(new Proxy(Proxy.Type.HTTP, address));
+        // The JDK adds the slash of an empty path only without a proxy.
+        var url = server.getRawPath().isEmpty() && server.getRawQuery() == null ? server.resolve("/") : server;
+        var connection = (HttpURLConnection) url.toURL().openConnection(new Proxy(Proxy.Type.HTTP, address));
         var login = proxy.getUserInfo();
         if (login != null && connection instanceof HttpsURLConnection) {
             // A header would pass through the tunnel, and reveal the password to the server.
