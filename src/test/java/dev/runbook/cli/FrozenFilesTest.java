@@ -6,6 +6,7 @@ import dev.runbook.engine.controller.reports.RunHistoryFormatter;
 import dev.runbook.engine.crypto.AgeDecryptionKeys;
 import dev.runbook.engine.crypto.AllowedSigners;
 import dev.runbook.engine.language.catalog.Catalog;
+import dev.runbook.engine.runtime.journal.HostPlanFile;
 import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.planfile.SavedPlanFile;
@@ -16,7 +17,10 @@ import dev.runbook.etcd.backup.catalog.BackupLocation.BackupSelector;
 import dev.runbook.etcd.backup.catalog.BackupVerifier;
 import dev.runbook.etcd.backup.store.directory.FileSystemBackupStore;
 import dev.runbook.etcd.cluster.facts.file.FactsFile;
+import dev.runbook.etcd.core.history.ChangeFile;
 import java.io.IOException;
+import java.lang.foreign.ValueLayout;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -24,7 +28,9 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +51,16 @@ class FrozenFilesTest {
     private static final String BACKUP_CHECKSUMS_SHA256 =
             "934e495c9b726aab3a224cc60f9de24bdf2b500b240e21951466d680f1473497";
 
+    /**
+     * What an earlier build wrote about one etcd 3.4.23 member: the shipped log (plain, encrypted, and also signed), the host's
+     * archive in three variants, the old values that {@code history} keeps, and a host plan of two stages. The archives
+     * begin at revision 2, the stores at revision 5, and all end at revision 8. {@code FrozenHistoryTest} replays them.
+     */
+    private static final Path HISTORY = STORED.resolve("history1");
+
+    private static final String HISTORY_CHECKSUMS_SHA256 =
+            "84753b70f2c8d0f2122b99e45aa7da4d790b2d9d8e4b5221cd2289c4e80e5d04";
+
     /** The files of the current formats. The script {@code freeze} creates this directory for a new format number. */
     private static final Path CURRENT = STORED.resolve(
             "journal" + RunEvent.FORMAT + "-plan" + SavedPlanFile.VERSION + "-facts" + FactsFile.VERSION);
@@ -55,7 +71,8 @@ class FrozenFilesTest {
     @Test
     void frozenFilesHaveNotBeenEdited() throws IOException {
         assertThat(computeSha256(BACKUP.resolve("SHA256SUMS"))).isEqualTo(BACKUP_CHECKSUMS_SHA256);
-        for (var directory : List.of(BACKUP, CURRENT)) {
+        assertThat(computeSha256(HISTORY.resolve("SHA256SUMS"))).isEqualTo(HISTORY_CHECKSUMS_SHA256);
+        for (var directory : List.of(BACKUP, HISTORY, CURRENT)) {
             var checksums = directory.resolve("SHA256SUMS");
             var actual = new ArrayList<String>();
             try (var files = Files.walk(directory)) {
@@ -98,6 +115,42 @@ class FrozenFilesTest {
                 .isEqualTo("succeeded");
         var everyRecord = CURRENT.resolve("every-record.jsonl");
         assertThat(JournalFile.read(everyRecord)).hasSameSizeAs(Files.readAllLines(everyRecord));
+    }
+
+    @Test
+    void readsHostPlanOfFormat4() throws IOException {
+        var file = new HostPlanFile(Files.readString(HISTORY.resolve("host.plan")));
+
+        var stored = HostPlanFile.join(List.of(file));
+
+        assertThat(stored.sha256()).isEqualTo(file.computeSha256("a"));
+        assertThat(stored.planned().missing().orElseThrow().hosts()).isEmpty();
+        assertThat(stored.planned().plan().stages()).hasSize(2);
+        assertThat(stored.planned().plan().steps().toString()).contains("Read a value", "/var/lib/frozen");
+    }
+
+    @Test
+    void readsOldValuesInChangeFilesOfFormat1() throws IOException {
+        var oldValues = new TreeMap<Long, String>();
+        try (var files = Files.list(HISTORY.resolve("old-values"))) {
+            for (var file : files.toList()) {
+                ChangeFile.open(file)
+                        .forEachChange(change -> change.previousValue()
+                                .filter(value -> value.byteSize() > 0)
+                                .ifPresent(value -> oldValues.put(
+                                        change.revision(),
+                                        change.kind() + " " + change.key() + " "
+                                                + new String(
+                                                        value.toArray(ValueLayout.JAVA_BYTE),
+                                                        StandardCharsets.UTF_8))));
+            }
+        }
+
+        var format = """
+                %s /registry/configmaps/shop/%2$s {"apiVersion":"v1","kind":"ConfigMap",\
+                "metadata":{"name":"%2$s","namespace":"shop"},"data":{"value":"one"}}""";
+        assertThat(oldValues)
+                .isEqualTo(Map.of(6L, format.formatted("WRITE", "base"), 7L, format.formatted("DELETION", "gone")));
     }
 
     @Test
