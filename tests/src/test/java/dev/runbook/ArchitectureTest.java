@@ -138,10 +138,13 @@ class ArchitectureTest {
         assertThat(deciders)
                 .containsExactlyInAnyOrder(
                         // These order revisions, indexes or times within one history.
+                        "BackupLosses.assess",
+                        "BackupLosses.findRestore",
                         "DataFingerprint.isRestoreAfter",
                         "MemberComparison.compareOnce",
                         "MemberDataFactCollector.read",
                         "RecoverableData.fingerprint",
+                        "SnapshotMetadataCollector.collectMetadata",
                         "StoredLog.findPeriod",
                         "TimelineReader.replay",
                         "VerificationPlanner.computeExpectedStateAfterJoin",

@@ -153,13 +153,18 @@ record StepRollbackActions(List<UndoAction> undos, Optional<IrreversibleAction> 
                 .toList();
     }
 
+    /** Returns the path whose earlier state the host records when it performs an action. */
+    static Optional<String> findRecordedPath(Action action) {
+        return action instanceof PathAction change ? Optional.of(change.path()) : Optional.empty();
+    }
+
     /** Returns the action that tidies up what the path actions of the given steps have retained on a host, if any. */
     static Optional<Action> findArchiveAction(List<RunPlan.Step> steps, String host) {
         var records = new ArrayList<String>();
         for (var step : steps) {
             var actions = step.actionsOn(host);
             for (int index = 0; index < actions.size(); index++) {
-                if (actions.get(index) instanceof PathAction
+                if (findRecordedPath(actions.get(index)).isPresent()
                         || actions.get(index).listUndoActions().stream()
                                 .anyMatch(FileAction.RestorePath.class::isInstance)) {
                     records.add(ActionSequenceNumbers.nameRecord(step.index(), index));

@@ -2,18 +2,22 @@ package dev.runbook.engine.runtime.execute;
 
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.action.PathAction;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.engine.runtime.journal.RevertPathAction;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.transport.NodeSet;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** Asks a host whether a file has got content during a run that no file step of the run has written. */
 public record WrittenFileCheck(NodeSet fleet, String run, RunState state) {
+    /** The host hashes each file. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
+
     /**
      * Returns whether a task that writes a path again would replace such content.
      *
@@ -25,13 +29,13 @@ public record WrittenFileCheck(NodeSet fleet, String run, RunState state) {
         files.computeIfAbsent(host, _ -> new ArrayList<>()).add(path);
         for (var step : state.steps().values()) {
             step.actions().forEach((target, actions) -> {
-                for (var action : actions) {
-                    if (step.name().startsWith(task)
-                            && (target.equals(host) || !step.actions().containsKey(host))
-                            && action instanceof PathAction write
-                            && (write.path() + "/").startsWith(path.replaceFirst("/*$", "/"))) {
-                        files.computeIfAbsent(target, _ -> new ArrayList<>()).add(write.path());
-                    }
+                if (step.name().startsWith(task)
+                        && (target.equals(host) || !step.actions().containsKey(host))) {
+                    actions.stream()
+                            .flatMap(action -> StepRollbackActions.findRecordedPath(action).stream())
+                            .filter(written -> (written + "/").startsWith(path.replaceFirst("/*$", "/")))
+                            .forEach(written -> files.computeIfAbsent(target, _ -> new ArrayList<>())
+                                    .add(written));
                 }
             });
         }
@@ -51,7 +55,7 @@ public record WrittenFileCheck(NodeSet fleet, String run, RunState state) {
                 .toList();
         try {
             // A host that cannot tell counts as changed.
-            return !fleet.node(host).query(queries, PathAction.SLOW_DEADLINE).stream()
+            return !fleet.node(host).query(queries, TIMEOUT).stream()
                     .allMatch(result -> result instanceof HostQueryResult.TextResult(var text) && text.isBlank());
         } catch (NodeUnreachableException e) {
             throw new IOException(e.formatMessageWithHost(host), e);
@@ -63,8 +67,7 @@ public record WrittenFileCheck(NodeSet fleet, String run, RunState state) {
         new TreeMap<>(state.steps()).forEach((number, step) -> {
             var actions = step.actionsOn(host);
             for (int index = 0; index < actions.size(); index++) {
-                if (actions.get(index) instanceof PathAction write
-                        && write.path().equals(path)
+                if (StepRollbackActions.findRecordedPath(actions.get(index)).equals(Optional.of(path))
                         && step.status(host, index) == RunState.ActionStatus.DONE) {
                     records.add(ActionSequenceNumbers.nameRecord(number, index));
                 }

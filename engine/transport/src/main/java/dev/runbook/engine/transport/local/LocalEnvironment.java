@@ -28,6 +28,11 @@ public record LocalEnvironment(Optional<Map<String, String>> variables, Path dir
         return builder;
     }
 
+    /** Returns the variables that a process gets in this environment. */
+    public Map<String, String> readVariables() {
+        return Map.copyOf(createProcessBuilder().environment());
+    }
+
     /** Omits the variables, which may contain secrets. */
     @Override
     public String toString() {

@@ -2,6 +2,7 @@ package dev.runbook.etcd.backup.store.s3;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.runbook.engine.transport.local.LocalEnvironment;
 import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.core.client.ProxyRules;
 import java.io.IOException;
@@ -62,8 +63,8 @@ public final class S3Connections implements UrlConnectionFactory {
 
         @Override
         public SdkHttpClient buildWithDefaults(AttributeMap defaults) {
-            return UrlConnectionHttpClient.create(
-                    new S3Connections(System.getenv(), Duration.ofSeconds(30), Optional.empty()));
+            return UrlConnectionHttpClient.create(new S3Connections(
+                    LocalEnvironment.INHERITED.readVariables(), Duration.ofSeconds(30), Optional.empty()));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.runbook.etcd.backup.store.s3;
 
+import dev.runbook.engine.transport.local.LocalEnvironment;
 import dev.runbook.engine.transport.shell.TunnelledHttpClient;
 import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.backup.store.BackupStore.PresignedUrl;
@@ -234,7 +235,7 @@ public final class S3Store implements BackupStore {
             AwsCredentialsProvider credentials,
             Map<String, String> variables)
             throws BackupStoreException {
-        var environment = new HashMap<>(System.getenv());
+        var environment = new HashMap<>(LocalEnvironment.INHERITED.readVariables());
         environment.putAll(variables);
         var tls = location.ca().isPresent()
                 ? Optional.of(createSocketFactory(location.ca().get()))
