@@ -298,11 +298,19 @@ public final class BackupFinder {
                 ? Optional.of(0)
                 : evidence.askAfterLoss(descriptions);
         if (answer.isEmpty()) {
+            // A restore of a named backup does not ask about the log.
+            var logged = losses.findLoss(newest)
+                    .logged()
+                    .get(choices.getFirst().name().baseName());
             throw new UnknownLatestException(
                     "the cluster has lost data, so `latest` could be " + String.join(" or ", descriptions),
                     "to use the earlier data, repeat the command with "
                             + choices.getFirst().formatLocationIn(store.urlWithOptions())
-                            + " as the backup. To keep the new data, first run "
+                            + " as the backup"
+                            + (logged == null
+                                    ? ""
+                                    : ", and in a restore add `-e until=" + logged + "` for the writes in its log")
+                            + ". To keep the new data, first run "
                             + SuggestedCommand.of("backups", "accept", newest.formatLocationIn(store.urlWithOptions()))
                                     .inBackticks());
         }

@@ -207,7 +207,8 @@ public final class StoredLog {
 
     /** Returns the last piece, usable or not, if it has entries that a backup lacks. */
     Optional<LogPiece> findLastPieceAfter(Backup backup) {
-        var later = findHistoryAfter(backup);
+        // The history after a loss lacks the writes of the earlier log, so it cannot stand for them.
+        var later = findHistoryAfter(backup).filter(_ -> !precedesOpenLoss(backup));
         var pieces = histories.entrySet().stream()
                 .filter(history -> later.equals(Optional.of(history.getKey().start())))
                 .flatMap(history -> history.getValue().stream())
@@ -218,6 +219,13 @@ public final class StoredLog {
                     .toList();
         }
         return pieces.isEmpty() ? Optional.empty() : Optional.of(findLast(pieces));
+    }
+
+    private boolean precedesOpenLoss(Backup backup) {
+        return new ClusterBackupCatalog("", backups, List.of())
+                .findLossOfNewestBackup("")
+                .filter(loss -> loss.earlier().contains(backup.name().baseName()))
+                .isPresent();
     }
 
     /** Returns the piece of the last history that reaches furthest, which a shipper continues. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.backup.BackupName;
 import dev.runbook.etcd.backup.BackupSide;
+import dev.runbook.etcd.backup.StreamDigest;
 import dev.runbook.etcd.backup.catalog.BackupLocation.BackupSelector.LatestBackupSelector;
 import dev.runbook.etcd.backup.retention.RetentionInterval;
 import dev.runbook.etcd.backup.retention.RetentionPolicy;
@@ -95,7 +96,7 @@ class BackupLossesTest {
                         .toList()),
                 Optional.empty(),
                 Optional.of(BackupSide.of(answer, answer.sides().getFirst())),
-                Optional.empty());
+                Optional.of(cluster.revision));
         var continuity = new BackupContinuity(
                 BackupSides.readBackups(store, Optional.empty(), SampleBackups.NOW), snapshot.side());
         var name = new BackupName("prod", time, cluster.revision, "");
@@ -260,6 +261,35 @@ class BackupLossesTest {
                 .contains("-e snapshot=/prod/" + good.baseName() + " -e until=60");
         assertThat(findLatest(withJournal(GOOD.at(60).restore("b", "cp1", BUMP + 60))))
                 .isEqualTo(good);
+    }
+
+    @Test
+    void showsLogFromBeforeLossToRestoreOfLatest() throws Exception {
+        var good = backUp(GOOD);
+        var lost = ship(good, 60);
+        loggedRevision = 60;
+        ship(backUp(EMPTY), 2);
+
+        assertThatThrownBy(() -> findLatest(SideEvidence.NONE))
+                .isInstanceOfSatisfying(
+                        UnknownLatestException.class, e -> assertThat(e.hint()).contains("`-e until=60`"));
+        var log = StoredLog.read(store, Optional.empty(), SampleBackups.NOW);
+        assertThat(log.findLastPieceAfter(log.backups().getLast())).contains(lost);
+    }
+
+    /** Begins a history with a backup. */
+    private LogPiece ship(BackupName base, long revision) throws IOException {
+        var piece = new LogPiece(
+                new LogPiece.History(base.taken(), GOOD.id),
+                new LogPiece.Position(base.revision(), 0),
+                new LogPiece.Position(revision, 0),
+                revision,
+                base.taken().plusSeconds(5),
+                1,
+                LogPiece.abbreviateHash(new StreamDigest()),
+                true);
+        store.put(piece.name(), new byte[1]);
+        return piece;
     }
 
     @Test
