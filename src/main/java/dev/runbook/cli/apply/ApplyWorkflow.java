@@ -271,6 +271,11 @@ public final class ApplyWorkflow {
         }
 
         @Override
+        public boolean isUnattended() {
+            return settings.yes();
+        }
+
+        @Override
         public boolean applyConfirmed(PlanResult planned) throws UsageException, IOException {
             // The result of a refusal says that nothing was changed, which is not true after an earlier run.
             if (planned instanceof PlanResult.Refusal) {

@@ -120,8 +120,9 @@ final class MorningOperator {
     private void finish(String command, CliResult first) {
         var result = first;
         var continuation = CONTINUATION.matcher(result.toString());
-        // Only a command that was confirmed before the hosts returned has a reason to ask again.
-        if (command.contains("wait=") && result.exitCode() == ExitCode.STUCK.number() && continuation.find()) {
+        // The only reasons to ask again are a confirmation from before the hosts returned, and a loss of old writes.
+        boolean mayAsk = command.contains("wait=") || result.stderr().contains("[old-writes-lost]");
+        if (mayAsk && result.exitCode() == ExitCode.STUCK.number() && continuation.find()) {
             assertThat(continuation.group(1))
                     .as("the command after all hosts have returned")
                     .doesNotContain("wait=");

@@ -38,6 +38,11 @@ public record RunSequence(Engine engine, boolean strict, PlanListener listener, 
         /** Shows a plan with additional lines and asks for confirmation, without applying the plan. */
         boolean confirm(PlanResult planned, List<String> details) throws UsageException, IOException;
 
+        /** Returns whether plans are confirmed in advance, so that nobody may have read them. */
+        default boolean isUnattended() {
+            return true;
+        }
+
         /** Applies a plan that an earlier confirmation covers. */
         boolean applyConfirmed(PlanResult planned) throws UsageException, IOException;
 

@@ -267,12 +267,17 @@ public record Rejoin(
     }
 
     /** Returns the command that rejoins other members with the options of this command, and without a wait. */
-    SuggestedCommand suggestCommand(List<String> hosts) {
+    SuggestedCommand suggestCommand(List<String> hosts, String... acceptedCodes) {
         var inputs = new ArrayList<>(List.of("member=" + String.join(",", hosts)));
         for (var value : request.values()) {
-            if (value.text().startsWith("survivor=") || value.text().startsWith("allow=")) {
+            if (value.text().startsWith("survivor=")) {
                 inputs.add(value.text());
             }
+        }
+        var codes = new LinkedHashSet<>(allow);
+        codes.addAll(List.of(acceptedCodes));
+        if (!codes.isEmpty()) {
+            inputs.add("allow=" + String.join(",", codes));
         }
         return SuggestedCommand.apply("rejoin")
                 .withInputs(inputs)

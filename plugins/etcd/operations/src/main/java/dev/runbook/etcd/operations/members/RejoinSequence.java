@@ -2,6 +2,7 @@ package dev.runbook.etcd.operations.members;
 
 import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.planning.PlanResult;
@@ -44,6 +45,7 @@ import java.util.stream.Collectors;
  */
 final class RejoinSequence {
     private static final String UNFINISHED = "rejoin-unfinished";
+    private static final String WRITES_LOST = "old-writes-lost";
     private static final Duration LOGIN_PAUSE = Duration.ofMillis(250);
     private static final Duration LONGEST_RETRY_PAUSE = Duration.ofMinutes(1);
 
@@ -102,12 +104,34 @@ final class RejoinSequence {
                 dataLocations.put(directory.host(), directory.location());
             }
         }
-        var obstacle = isConfirmedData() ? Optional.<String>empty() : findReasonToAsk(writes.values());
+        boolean hasChosenSide = facts.forSteps().historyOrNone().survivor().isPresent();
+        if (hasUnacceptedLoss(
+                writes.values(), isConfirmedData() && (hasChosenSide || !operator.isUnattended()), rejoin.allow())) {
+            operator.announce(describeResult(writes).toArray(String[]::new));
+            operator.reportUnfinished(Problem.onCommandLine(
+                    WRITES_LOST,
+                    "the obsolete members stay stopped, because they may have writes from before the outage that the current cluster lacks",
+                    "the output above shows how to copy those objects. To drop the rest, continue with "
+                            + suggestContinuation(WRITES_LOST).inBackticks()));
+            return;
+        }
+        var obstacle = isConfirmedData() ? Optional.<String>empty() : findReasonToAsk();
         if (obstacle.isEmpty()) {
             obstacle = joinMembers();
         }
         operator.announce(describeResult(writes).toArray(String[]::new));
         obstacle.ifPresent(this::reportUnfinished);
+    }
+
+    /**
+     * Returns whether a join may drop writes that the cluster had acknowledged before the outage.
+     *
+     * @param isConfirmed whether the operator has seen these writes, or has chosen the side to keep
+     */
+    static boolean hasUnacceptedLoss(Collection<ObsoleteWrites> writes, boolean isConfirmed, List<String> allow) {
+        return !isConfirmed
+                && !allow.contains(WRITES_LOST)
+                && writes.stream().anyMatch(ObsoleteWrites::mayHaveWritesFromBeforeOutage);
     }
 
     /** Returns whether the confirmed plan has shown the data of every member that has been reached since. */
@@ -282,11 +306,7 @@ final class RejoinSequence {
     }
 
     /** Returns why members must not join although the operator has confirmed, which was before their data could be read. */
-    private Optional<String> findReasonToAsk(Collection<ObsoleteWrites> writes) {
-        if (writes.stream().anyMatch(ObsoleteWrites::mayHaveWritesFromBeforeOutage)) {
-            return Optional.of(
-                    "the obsolete members stay stopped, because they may have writes from before the outage that the current cluster lacks");
-        }
+    private Optional<String> findReasonToAsk() {
         for (var host : facts.hosts().values()) {
             boolean hasFiles = host.member()
                     .filter(member ->
@@ -407,15 +427,19 @@ final class RejoinSequence {
         return List.copyOf(lines);
     }
 
-    private void reportUnfinished(String reason) {
+    private SuggestedCommand suggestContinuation(String... acceptedCodes) {
         // Without a wait, the operator confirms a plan that shows the data of every named member.
         var available = remaining.stream().filter(facts.hosts()::containsKey).toList();
-        var command = available.isEmpty() || !isStopComplete
-                ? rejoin.suggestCommand(remaining).withInputs("wait=24h")
-                : rejoin.suggestCommand(available);
+        return available.isEmpty() || !isStopComplete
+                ? rejoin.suggestCommand(remaining, acceptedCodes).withInputs("wait=24h")
+                : rejoin.suggestCommand(available, acceptedCodes);
+    }
+
+    private void reportUnfinished(String reason) {
         var hint = remaining.isEmpty()
                 ? "finish that run as its result says"
-                : "after you have read the output above, continue with " + command.inBackticks();
+                : "after you have read the output above, continue with "
+                        + suggestContinuation().inBackticks();
         operator.reportUnfinished(Problem.onCommandLine(UNFINISHED, reason, hint));
     }
 }
