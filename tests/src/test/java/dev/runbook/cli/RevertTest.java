@@ -95,6 +95,29 @@ class RevertTest {
     }
 
     @Test
+    void inheritsNoAcceptedLossFromAnyInputAndAddsNewCodes() throws IOException {
+        Files.writeString(directory.resolve("accepting.yml"), """
+            hosts: etcd
+            inputs:
+              snapshot: path
+              allow: {type: list, default: []}
+              accept: {type: list, default: []}
+            steps:
+              - debug: {msg: 'codes <{{ inputs.allow | join("+") }}> <{{ inputs.accept | join("+") }}>'}
+              - include: restore
+                with: {snapshot: '{{ inputs.snapshot }}', allow: '{{ inputs.allow + inputs.accept }}'}
+            """);
+        var applied = applyAndCapture(
+                "accepting.yml", "snapshot=" + backup, "allow=clock-skew,database-deleted", "accept=pod-runs-twice");
+        var run = applied.runId() + "-sim";
+
+        assertThat(applied.stdout()).containsIgnoringWhitespaces("except for any deleted database");
+        assertThat(revert(run).expect(ExitCode.DONE).stdout()).contains("codes <clock-skew> <>");
+        assertThat(revert(run, "allow=v2-keys-deleted").expect(ExitCode.DONE).stdout())
+                .contains("codes <clock-skew+v2-keys-deleted> <>");
+    }
+
+    @Test
     void resumeOfRestoreFailsWhileItIsReverted() throws IOException {
         var run = apply("site.yml", "snapshot=" + backup);
         revert(run).expect(ExitCode.DONE);

@@ -15,6 +15,7 @@ import dev.runbook.etcd.backup.LossReport;
 import dev.runbook.etcd.backup.actions.BackUpSnapshot;
 import dev.runbook.etcd.backup.actions.SnapshotAction;
 import dev.runbook.etcd.backup.actions.StreamSnapshot;
+import dev.runbook.etcd.cluster.datadir.RecoverySource;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.snapshot.SnapshotFile;
@@ -25,6 +26,7 @@ import dev.runbook.etcd.operations.restore.VerifyReplayAction;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -145,10 +147,12 @@ public final class EtcdRunSummary {
             return run.isRunCommitted() ? describeRetiredData(run) : Optional.empty();
         }
         var replaced = ReplacedDataFinder.findReplacedData(run.plan());
+        boolean acceptsLoss = run.findInputs().orElse(Map.of()).values().stream()
+                .anyMatch(value -> value.contains(RecoverySource.DELETED_DATABASE_CODE));
         return replaced.isEmpty()
                 ? Optional.empty()
-                : Optional.of(
-                        "The hosts retain the old data in " + ReplacedDataFinder.formatDirectories(replaced) + ".");
+                : Optional.of("The hosts retain the old data in " + ReplacedDataFinder.formatDirectories(replaced)
+                        + (acceptsLoss ? ", except for any deleted database." : "."));
     }
 
     /** A rejoined member may have acknowledged writes that the cluster never had. */

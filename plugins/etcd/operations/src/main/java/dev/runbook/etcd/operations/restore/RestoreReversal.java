@@ -7,6 +7,7 @@ import dev.runbook.api.step.ValueType;
 import dev.runbook.engine.controller.caller.PlanListener;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.planning.PlanResult;
+import dev.runbook.engine.controller.reports.ProblemCodes;
 import dev.runbook.engine.controller.revert.RunRepetition;
 import dev.runbook.engine.controller.runs.PreviousRun;
 import dev.runbook.engine.controller.store.RunStore;
@@ -22,6 +23,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -83,7 +85,7 @@ public final class RestoreReversal {
         }
         var reversal = new RestoreReversal(store, repetition, inputs.get())
                 .withFormerDataDirectory()
-                .withoutAcceptedLosses();
+                .withoutAcceptedLosses(ProblemCodes.loadDescriptions(catalog).stringPropertyNames());
         reversal.repetition.requireUnrecordedInputs(reversal.inputs, reversal.findSnapshotInput());
         return Optional.of(reversal);
     }
@@ -108,16 +110,38 @@ public final class RestoreReversal {
         return withInput(DATA_DIR_INPUT + "=" + former.getFirst());
     }
 
-    /** The operator has accepted a loss for the data of the earlier run, and the revert replaces other data. */
-    private RestoreReversal withoutAcceptedLosses() {
+    /**
+     * The operator has accepted a loss for the data of the earlier run, and the revert replaces other data. An input of
+     * any name accepts problems if it is a list of known codes.
+     */
+    private RestoreReversal withoutAcceptedLosses(Set<String> knownCodes) {
         var recorded = earlier.startEvent().call().inputs();
         var result = recorded.containsKey(SKIP_HASH_INPUT) ? withInput(SKIP_HASH_INPUT + "=false") : this;
-        var allowed = recorded.get(AllowedProblems.NAME);
-        if (allowed == null) {
-            return result;
+        for (var input : inputs.declared()) {
+            var codes = Stream.of(recorded.getOrDefault(input.name(), "").split("[\\[\\]\",]"))
+                    .filter(code -> !code.isEmpty())
+                    .toList();
+            boolean isAllow = input.name().equals(AllowedProblems.NAME);
+            boolean isList = input.type() == ValueType.STRING_LIST;
+            if (codes.isEmpty() || !(isAllow || (isList && knownCodes.containsAll(codes)))) {
+                continue;
+            }
+            var kept = codes.stream().filter(INHERITED_CODES::contains).toList();
+            result = isAllow && inputs.given().contains(input.name())
+                    ? result.withMoreCodes(kept)
+                    : result.withInput(input.name() + "=" + String.join(",", kept));
         }
-        var codes = Stream.of(allowed.split("[^a-z0-9-]+")).filter(INHERITED_CODES::contains);
-        return result.withInput(AllowedProblems.NAME + "=" + JsonMapper.shared().writeValueAsString(codes.toList()));
+        return result;
+    }
+
+    /** The command that a refusal prints names only the new code, which must not replace the inherited codes. */
+    private RestoreReversal withMoreCodes(List<String> inherited) {
+        var codes = new LinkedHashSet<>(inherited);
+        AllowedProblems.listCodes(repetition.given()).forEach(code -> codes.add(String.valueOf(code)));
+        var given =
+                repetition.given().with(new InputArgument(AllowedProblems.NAME + "=" + String.join(",", codes), "-e"));
+        return new RestoreReversal(
+                store, new RunRepetition(earlier, given, repetition.derivedInputs(), repetition.alternative()), inputs);
     }
 
     private RestoreReversal withInput(String input) {
