@@ -58,7 +58,8 @@ public record RepeatedCommand(CommandEnvironment environment, CommandSpec comman
                 .flatMap(RunbookTargetOptions::findShippedRunbook)
                 .isPresent();
         if (input.startsWith("@")
-                || input.matches("(snapshot|until|work_dir|allow)=\\S+")
+                || input.matches(
+                        "(snapshot|until|work_dir|survivor|database_only|data_dir|skip_hash_check)=\\S+|allow=.*")
                 || (isShipped && !input.contains("ansible_"))) {
             return input;
         }

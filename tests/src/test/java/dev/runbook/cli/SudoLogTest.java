@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
+import dev.runbook.cli.testing.OperatorShell;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -149,8 +150,11 @@ class SudoLogTest {
     @Test
     void acceptsLogOnCommandLineOrInInventory() throws IOException {
         var log = startLogging("stdin");
-        applyTasks("copy: {dest: FILES/one, content: CANARY, mode: '0600'}", "-e", "allow=sudo-io-log")
-                .expect(ExitCode.DONE);
+        var refused = applyTasks("copy: {dest: FILES/one, content: CANARY, mode: '0600'}")
+                .expect(ExitCode.PREFLIGHT);
+        var printed = List.of(
+                OperatorShell.findCommand(refused, "-e allow=sudo-io-log").split(" ", -1));
+        program.run(printed.subList(1, printed.size())).expect(ExitCode.DONE);
         assertThat(log).content().contains(CANARY);
         writeInventory("runbook_allow=sudo-io-log");
         applyTasks("copy: {dest: FILES/two, content: CANARY, mode: '0600'}").expect(ExitCode.DONE);

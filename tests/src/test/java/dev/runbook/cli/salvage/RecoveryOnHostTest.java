@@ -268,7 +268,7 @@ class RecoveryOnHostTest {
         refused = program.run(members.argumentsForRun("revert", recovered, "-e", "survivor=etcd1"))
                 .expect(ExitCode.PREFLIGHT);
         System.out.println(refused);
-        assertThat(refused.stderr()).contains("[database-deleted]");
+        assertThat(refused.stderr()).contains("[database-deleted]").doesNotContain("@FILE-WITH");
         program.run(members.argumentsForRun(
                         "revert", recovered, "-e", "survivor=etcd1", "-e", "allow=database-deleted"))
                 .expect(ExitCode.DONE);

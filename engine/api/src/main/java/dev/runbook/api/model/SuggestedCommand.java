@@ -223,8 +223,10 @@ public final class SuggestedCommand {
                         && arguments.get(index).startsWith(prefix)) {
                     var earlier = arguments.remove(index).substring(prefix.length());
                     arguments.remove(--index);
-                    if (prefix.equals("allow=") && !earlier.isBlank()) {
-                        values.addFirst(earlier);
+                    // The earlier codes may have the form ["a", "b"].
+                    var codes = earlier.replaceAll("[\\[\\]\"'\\s]", "");
+                    if (prefix.equals("allow=") && !codes.isEmpty()) {
+                        values.addFirst(codes);
                     }
                 }
             }

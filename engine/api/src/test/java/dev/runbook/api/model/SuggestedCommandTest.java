@@ -88,9 +88,10 @@ class SuggestedCommandTest {
                 .endsWith("validate", "-i", "INVENTORY", "-e", "a=it's $b");
     }
 
-    @Test
-    void repeatsCommandWithOtherInputsAndKeepsAcceptedCodes() {
-        var arguments = List.of("apply", "restore", "-e", "allow=a,b", "-e", "snapshot=old", "-i", "x", "-y");
+    @ParameterizedTest
+    @ValueSource(strings = {"allow=a,b", "allow=[\"a\", 'b']"})
+    void repeatsCommandWithOtherInputsAndKeepsAcceptedCodes(String accepted) {
+        var arguments = List.of("apply", "restore", "-e", accepted, "-e", "snapshot=old", "-i", "x", "-y");
         var invocation = new Invocation(List.of(), List.of("x"), List.of("-K"), Map.of(), arguments);
 
         assertThat(invocation.run(() -> SuggestedCommand.repeatWith("allow=c", "snapshot=my new")

@@ -103,6 +103,7 @@ record SudoLogReport(Node node) {
     }
 
     private Problem createProblem(List<String> lines) {
-        return Problem.onHost(node.name(), SudoLogException.CODE, String.join("\n", lines), SudoLogException.ADVICE);
+        return Problem.onHost(
+                node.name(), SudoLogException.CODE, String.join("\n", lines), SudoLogException.formatAdvice());
     }
 }
