@@ -353,8 +353,23 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 downtime + "; writes after " + backup.taken().truncatedTo(ChronoUnit.SECONDS) + " are lost");
     }
 
-    String formatRestore(LatestBackup backup) {
-        var command = commands.formatApply("restore", "snapshot=" + backup.location());
+    /** The log ends at a revision, because {@code until=latest} would mean the history that began after the loss. */
+    private NextStep buildRestoreAfterLossStep(LatestBackup backup) {
+        return backup.shipped()
+                .flatMap(LatestBackup.ShippedPeriods::continuation)
+                .filter(window -> window.lastRevision() > backup.revision())
+                .map(window -> NextStep.createRestoreStep(
+                        "To keep the data of the backup and of the shipped log after it, restore both.",
+                        List.of(formatRestore(backup, "until=" + window.lastRevision())),
+                        SHORT_DOWNTIME + "; writes after " + window.end() + " are lost"))
+                .orElseGet(
+                        () -> buildRestoreStep("To keep the data of the backup, restore it.", backup, SHORT_DOWNTIME));
+    }
+
+    String formatRestore(LatestBackup backup, String... otherInputs) {
+        var inputs = new ArrayList<>(List.of(otherInputs));
+        inputs.addFirst("snapshot=" + backup.location());
+        var command = commands.formatApply("restore", inputs.toArray(String[]::new));
         return (command + " " + CommandText.formatCommandLine(backup.keyOptions())).strip();
     }
 
@@ -450,7 +465,7 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
             evidence.add(found.describe());
             boolean isFirst = conflict.map(other -> found.toSource().isNewerThan(other.directory()))
                     .orElse(true);
-            var restore = buildRestoreStep("To keep the data of the backup, restore it.", found, SHORT_DOWNTIME);
+            var restore = buildRestoreAfterLossStep(found);
             var premise = new PremiseBuilder(cluster).buildLackingWrites(found.toSource());
             steps.add(isFirst ? 0 : steps.size(), restore.withDataLoss(List.of(premise)));
             steps.add(isCertain ? steps.size() : 0, NextStep.createManualStep(RELEASE_BACKUP));

@@ -4,9 +4,13 @@ import static dev.runbook.etcd.doctor.diagnosis.SampleCluster.external;
 import static dev.runbook.etcd.doctor.diagnosis.SampleCluster.stacked;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.etcd.cluster.archive.RecoverableWindow;
+import dev.runbook.etcd.cluster.archive.Timeline;
 import dev.runbook.etcd.cluster.facts.FactEdits;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
 import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
+import dev.runbook.etcd.doctor.evidence.LatestBackup;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -74,6 +78,18 @@ class DataLossAdviceTest {
         assertThat(listLosingSteps(cluster.diagnoseAfter(Optional.empty()))).isEmpty();
         assertThat(listLosingSteps(cluster.diagnoseAfter(Optional.of(stacked()))))
                 .isEmpty();
+    }
+
+    @Test
+    void includesShippedLogInRestoreAfterLoss() {
+        var window = new RecoverableWindow(90_000, 90_500, Instant.EPOCH, Instant.EPOCH, "c1", Timeline.Standing.OTHER);
+        var shipped = new LatestBackup.ShippedPeriods(List.of(window), Optional.of(window), List.of());
+
+        assertThat(listLosingSteps(
+                        stacked().addBackup(90_000, Optional.of(shipped)).diagnose()))
+                .singleElement()
+                .asString()
+                .contains("-e snapshot=s3://bucket/prod/latest -e until=90500", "--identity key.txt");
     }
 
     @Test

@@ -530,6 +530,10 @@ final class SampleCluster {
     }
 
     SampleCluster addBackup(long revision) {
+        return addBackup(revision, Optional.empty());
+    }
+
+    SampleCluster addBackup(long revision, Optional<LatestBackup.ShippedPeriods> shipped) {
         backup = Optional.of(new LatestBackup(
                 "s3://bucket/prod/latest",
                 SampleFacts.NOW.minusSeconds(3600),
@@ -537,7 +541,7 @@ final class SampleCluster {
                 Optional.empty(),
                 List.of("https://10.0.0.1:2380"),
                 List.of("--identity", "key.txt"),
-                Optional.empty()));
+                shipped));
         return this;
     }
 
