@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
 import dev.runbook.LocalS3;
@@ -413,6 +414,11 @@ class ShippedWeekTest {
         while (site.states.lastKey() <= shipped) {
             site.write();
         }
+        var loss = catchThrowableOfType(DataLossException.class, () -> ship(shipper));
+        assertThat(loss).as("%s", notes).isNotNull();
+        assertThat(loss.report().logged()).containsValue(shipped);
+        run("backups", "accept", server.url("prod/" + loss.report().backup())).expect(ExitCode.DONE);
+        shipper = createShipper(() -> sites);
     }
 
     private void runSecondShipper() throws Exception {
@@ -563,7 +569,9 @@ class ShippedWeekTest {
     }
 
     private List<StoredObject> listPieces() throws IOException {
-        return store.list("log/");
+        return store.list("log/").stream()
+                .filter(object -> !object.name().startsWith("log/diverged-"))
+                .toList();
     }
 
     private byte[] read(StoredObject object) throws IOException {

@@ -15,7 +15,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -67,14 +66,15 @@ public final class BackupContinuity {
     /**
      * Returns a new snapshot with the result of its comparison with the earlier backups.
      *
-     * @param logged returns the last revision in the shipped log after a backup, or 0
+     * @param logged returns the writes in the shipped log after a backup
      * @param query returns the evidence from the member that is comparable with an earlier backup
      */
-    public Snapshot compare(Snapshot snapshot, ToLongFunction<Backup> logged, UnaryOperator<DataFingerprint> query) {
+    public Snapshot compare(
+            Snapshot snapshot, Function<Backup, StoredLog.LoggedWrites> logged, UnaryOperator<DataFingerprint> query) {
         // Each query makes the member hash its database.
         var answers = new HashMap<DataFingerprint, DataFingerprint>();
         UnaryOperator<DataFingerprint> member = earlier -> answers.computeIfAbsent(earlier, query);
-        var loss = previous.map(backup -> losses.assess(snapshot, backup, logged.applyAsLong(backup), member))
+        var loss = previous.map(backup -> losses.assess(snapshot, backup, logged.apply(backup), member))
                 .orElse(BackupManifest.Loss.NONE);
         var uncontinued = Stream.concat(loss.open().stream(), compareWithMember(snapshot.members(), member).stream());
         return snapshot.withComparison(uncontinued.distinct().toList(), loss);

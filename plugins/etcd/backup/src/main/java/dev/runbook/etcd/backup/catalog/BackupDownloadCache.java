@@ -134,6 +134,9 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
             }
             backups.put(local, found.backup());
             return Optional.empty();
+        } catch (LatestAfterLossException e) {
+            return Optional.of(Problem.onCommandLine(
+                    LatestAfterLossException.CODE, String.valueOf(e.getMessage()), e.formatHintForInput(text)));
         } catch (IOException e) {
             var summary = "cannot use backup " + text + ": " + e.getMessage();
             return Optional.of(
@@ -224,6 +227,9 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
                                 .anyMatch(part -> part.findProblem().isEmpty())));
             }
             return snapshots;
+        } catch (LatestAfterLossException e) {
+            throw new IOException(
+                    e.getMessage() + "; " + e.formatHintForInput(describeOrigin(local.toAbsolutePath())), e);
         } catch (IOException e) {
             throw BackupException.appendHint(e);
         }
@@ -269,17 +275,16 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
         try (var store =
                 access.openStore(BackupLocation.parse(describeOrigin(local)).store())) {
             var signers = access.readAllowedSigners();
-            var log = StoredLog.read(store, backup, signers, Instant.now());
-            if (log.findHistoryAfter(backup).isPresent()) {
-                // Only the other manifests show whether that history is of an obsolete side.
-                log = StoredLog.read(store, signers, Instant.now());
-            }
+            var own = StoredLog.read(store, backup, signers, Instant.now());
+            // Only the other manifests show a loss, or that a later history is of an obsolete side.
+            var log = own.findLastPieceAfter(backup).isEmpty() ? own : StoredLog.read(store, signers, Instant.now());
             return log.findLastPieceAfter(backup)
                     .map(piece -> new EndOfLog(
                             piece.history().clusterId(),
                             piece.end().index(),
                             piece.revision(),
-                            piece.time().truncatedTo(ChronoUnit.SECONDS)));
+                            piece.time().truncatedTo(ChronoUnit.SECONDS),
+                            log.isLost(piece, backup)));
         }
     }
 

@@ -2,7 +2,6 @@ package dev.runbook.etcd.backup.catalog;
 
 import static java.util.stream.Collectors.joining;
 
-import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.engine.crypto.AllowedSigners;
 import dev.runbook.etcd.backup.BackupCheckResult;
 import dev.runbook.etcd.backup.BackupManifest;
@@ -298,21 +297,13 @@ public final class BackupFinder {
                 ? Optional.of(0)
                 : evidence.askAfterLoss(descriptions);
         if (answer.isEmpty()) {
-            // A restore of a named backup does not ask about the log.
-            var logged = losses.findLoss(newest)
-                    .logged()
-                    .get(choices.getFirst().name().baseName());
-            throw new UnknownLatestException(
+            var earlier = choices.getFirst();
+            throw new LatestAfterLossException(
                     "the cluster has lost data, so `latest` could be " + String.join(" or ", descriptions),
-                    "to use the earlier data, repeat the command with "
-                            + choices.getFirst().formatLocationIn(store.urlWithOptions())
-                            + " as the backup"
-                            + (logged == null
-                                    ? ""
-                                    : ", and in a restore add `-e until=" + logged + "` for the writes in its log")
-                            + ". To keep the new data, first run "
-                            + SuggestedCommand.of("backups", "accept", newest.formatLocationIn(store.urlWithOptions()))
-                                    .inBackticks());
+                    earlier.formatLocationIn(store.urlWithOptions()),
+                    Optional.ofNullable(
+                            losses.findLoss(newest).logged().get(earlier.name().baseName())),
+                    newest.formatLocationIn(store.urlWithOptions()));
         }
         var chosen = choices.get(answer.get());
         if (!chosen.equals(newest)) {

@@ -43,7 +43,11 @@ public final class BackupLosses {
             if (snapshot.loss().isEmpty() && !snapshot.lacksWritesOf().equals(Optional.of(List.of()))) {
                 derived.put(
                         chain.get(index).name(),
-                        assess(snapshot, chain.get(index + 1), 0, _ -> snapshot.fingerprint()));
+                        assess(
+                                snapshot,
+                                chain.get(index + 1),
+                                StoredLog.LoggedWrites.NONE,
+                                _ -> snapshot.fingerprint()));
             }
         }
     }
@@ -105,10 +109,10 @@ public final class BackupLosses {
      * Returns the record for a snapshot.
      *
      * @param previous the backup that the snapshot must continue
-     * @param loggedRevision the last revision in the shipped log after that backup, or 0 without a log
+     * @param log the writes in the shipped log after that backup
      * @param member returns the evidence about the snapshot's data that is comparable with an earlier backup
      */
-    Loss assess(Snapshot later, Backup previous, long loggedRevision, UnaryOperator<DataFingerprint> member) {
+    Loss assess(Snapshot later, Backup previous, StoredLog.LoggedWrites log, UnaryOperator<DataFingerprint> member) {
         var known = findLoss(previous);
         var before = listOpen(previous);
         var open = new ArrayList<>(before);
@@ -123,6 +127,8 @@ public final class BackupLosses {
                 .isPresent());
         var earlier = getSnapshot(previous);
         var data = member.apply(earlier.fingerprint());
+        boolean hasLoggedWrites = log.revision() > Math.max(1, earlier.revision());
+        boolean lacksLoggedWrites = log.revision() > data.revision() || (hasLoggedWrites && log.diverged());
         Optional<String> successor = Optional.empty();
         if (isFirstAfterRestore(later, previous, member)) {
             open.clear();
@@ -130,13 +136,13 @@ public final class BackupLosses {
             open.add(previous);
             successor = Optional.of(earlier.clusterId());
         } else if (open.size() == before.size()
-                && (isCertainlyLost(earlier.fingerprint(), data) || loggedRevision > data.revision())) {
+                && (isCertainlyLost(earlier.fingerprint(), data) || lacksLoggedWrites)) {
             // A cluster that has returned to the data from before a loss is expected to lack the writes since then.
             open.addFirst(previous);
         }
         var logged = new TreeMap<>(known.logged());
-        if (loggedRevision > Math.max(1, earlier.revision())) {
-            logged.put(previous.name().baseName(), loggedRevision);
+        if (hasLoggedWrites) {
+            logged.put(previous.name().baseName(), log.revision());
         }
         logged.keySet().retainAll(listNames(open.stream()));
         var ended = Stream.concat(select(all, known.open()), select(all, known.ended()))

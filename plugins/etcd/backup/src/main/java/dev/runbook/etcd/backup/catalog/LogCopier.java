@@ -82,7 +82,7 @@ public final class LogCopier {
                 }
             }
         }
-        for (var name : log.listMissingKeyRecords()) {
+        for (var name : log.listRecords()) {
             if (!pieces.isEmpty() && !destinationSizes.containsKey(name)) {
                 to.put(name, new byte[0]);
             }

@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.apache.commons.io.input.TeeInputStream;
 
 /**
@@ -57,6 +58,19 @@ public final class StoredLog {
 
     /** Begins the name of an empty object. The rest is the second in which a shipper found keys that no backup had. */
     private static final String MISSING_KEYS = LogPiece.DIRECTORY + "missing-keys-";
+
+    /** Begins the name of an empty object. The rest identifies a history whose last entry the cluster has replaced. */
+    private static final String DIVERGED = LogPiece.DIRECTORY + "diverged-";
+
+    /**
+     * The writes that the log has after a backup.
+     *
+     * @param revision the last revision, or 0 without a log
+     * @param diverged whether a shipper has found that the cluster has other entries instead
+     */
+    public record LoggedWrites(long revision, boolean diverged) {
+        public static final LoggedWrites NONE = new LoggedWrites(0, false);
+    }
 
     /**
      * The points that one backup and the log after it can restore.
@@ -82,6 +96,8 @@ public final class StoredLog {
     private final Map<LogPiece, StoredObject> earlierVersions = new HashMap<>();
 
     private final NavigableSet<Instant> missingKeys = new TreeSet<>();
+
+    private final Set<String> divergences = new TreeSet<>();
 
     private int unchecked;
 
@@ -127,6 +143,9 @@ public final class StoredLog {
             var name = object.name().substring(directory.length());
             if (name.startsWith(MISSING_KEYS) && name.matches(MISSING_KEYS + "\\d{1,12}")) {
                 missingKeys.add(Instant.ofEpochSecond(Long.parseLong(name.substring(MISSING_KEYS.length()))));
+            }
+            if (name.startsWith(DIVERGED)) {
+                divergences.add(name);
             }
             var piece = LogPiece.parse(name).orElse(null);
             if (piece != null && !gone.remove(piece)) {
@@ -198,11 +217,41 @@ public final class StoredLog {
         return directory + name;
     }
 
-    /** Returns the names of the objects behind {@link #findMissingKeys}. */
-    List<String> listMissingKeyRecords() {
-        return missingKeys.stream()
-                .map(time -> directory + MISSING_KEYS + time.getEpochSecond())
+    /** Returns the names of the objects behind {@link #findMissingKeys} and {@link #recordDivergence}. */
+    List<String> listRecords() {
+        return Stream.concat(
+                        missingKeys.stream().map(time -> MISSING_KEYS + time.getEpochSecond()), divergences.stream())
+                .map(this::resolveName)
                 .toList();
+    }
+
+    private static String formatDivergenceName(History history) {
+        return DIVERGED + history.start().getEpochSecond() + "-" + history.clusterId();
+    }
+
+    /** Records a loss that revisions cannot show, because the cluster may have passed the end of the history again. */
+    public void recordDivergence(BackupStore store, History history) throws IOException {
+        var name = formatDivergenceName(history);
+        if (!divergences.contains(name)) {
+            store.put(resolveName(name), new byte[0]);
+        }
+    }
+
+    private boolean hasDiverged(History history) {
+        return divergences.contains(formatDivergenceName(history));
+    }
+
+    public LoggedWrites describeWritesAfter(Backup backup) {
+        return findPeriod(backup)
+                .map(period -> new LoggedWrites(
+                        period.window().lastRevision(),
+                        listHistoriesOf(backup).stream().anyMatch(this::hasDiverged)))
+                .orElse(LoggedWrites.NONE);
+    }
+
+    /** Returns whether the cluster is known to lack a piece after a backup, whatever its revision is now. */
+    boolean isLost(LogPiece piece, Backup backup) {
+        return hasDiverged(piece.history()) || precedesOpenLoss(backup);
     }
 
     /** Returns the last piece, usable or not, if it has entries that a backup lacks. */

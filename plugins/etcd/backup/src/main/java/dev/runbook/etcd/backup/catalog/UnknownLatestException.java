@@ -3,7 +3,7 @@ package dev.runbook.etcd.backup.catalog;
 import dev.runbook.api.model.SuggestedCommand;
 
 /** Thrown when a store has backups, but none of them is known to be the latest backup of the current cluster. */
-public final class UnknownLatestException extends BackupException {
+public sealed class UnknownLatestException extends BackupException permits LatestAfterLossException {
     UnknownLatestException(String message, String hint) {
         super(message, hint);
     }

@@ -59,7 +59,7 @@ final class LogAppender implements AutoCloseable {
         if (index == position.index()) {
             var found = Position.of(entry);
             if (position.fingerprint() != 0 && !position.equals(found)) {
-                throw new LogGapException("the entry " + index + " differs from the shipped entry");
+                throw new LogGapException.DivergedException("the entry " + index + " differs from the shipped entry");
             }
             position = found;
             isContinued = true;

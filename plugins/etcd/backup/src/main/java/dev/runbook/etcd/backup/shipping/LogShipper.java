@@ -156,6 +156,9 @@ public final class LogShipper implements AutoCloseable {
             try {
                 return resume(found, listSources(answer, end.history().clusterId()), end);
             } catch (LogGapException e) {
+                if (e instanceof LogGapException.DivergedException) {
+                    log.recordDivergence(target.store(), end.history());
+                }
                 reason = "the shipped log cannot be continued (" + e.getMessage() + ")";
             }
         }
@@ -296,6 +299,7 @@ public final class LogShipper implements AutoCloseable {
     private MemberSession openSession(Examination found, List<String> hosts, LogAppender.End end) throws IOException {
         var failures = new ArrayList<String>();
         boolean hasGap = hosts.isEmpty();
+        boolean hasDiverged = false;
         for (var host : hosts) {
             MemberSession opened = null;
             try {
@@ -311,12 +315,16 @@ public final class LogShipper implements AutoCloseable {
                     throw store;
                 }
                 hasGap |= e instanceof LogGapException;
+                hasDiverged |= e instanceof LogGapException.DivergedException;
                 failures.add(host + ": " + e.getMessage());
             }
         }
         var message = hosts.isEmpty()
                 ? "no member of cluster " + end.history().clusterId() + " is current and has a leader"
                 : String.join("; ", failures);
+        if (hasDiverged) {
+            throw new LogGapException.DivergedException(message);
+        }
         throw hasGap ? new LogGapException(message) : new IOException(message);
     }
 

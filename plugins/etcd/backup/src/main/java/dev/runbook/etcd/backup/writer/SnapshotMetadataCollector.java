@@ -99,9 +99,7 @@ final class SnapshotMetadataCollector implements AutoCloseable {
         return earlier.map(log -> new BackupContinuity(log.backups(), source.side())
                         .compare(
                                 snapshot,
-                                backup -> log.findPeriod(backup)
-                                        .map(period -> period.window().lastRevision())
-                                        .orElse(0L),
+                                log::describeWritesAfter,
                                 other -> tryQueryMember(
                                                 source, member -> MemberComparison.readFingerprint(member, other))
                                         .orElseGet(() ->

@@ -2,7 +2,9 @@ package dev.runbook.etcd.backup.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.backup.BackupName;
 import dev.runbook.etcd.backup.BackupSide;
@@ -40,6 +42,7 @@ class BackupLossesTest {
     private Instant time = SampleBackups.NOW.minus(Duration.ofDays(2));
     private boolean canList = true;
     private long loggedRevision;
+    private boolean isDiverged;
 
     BackupLossesTest(@TempDir Path directory) throws Exception {
         store = new FileSystemBackupStore(directory.resolve("prod"));
@@ -103,7 +106,12 @@ class BackupLossesTest {
         samples.publish(SampleBackups.manifest(
                 name,
                 samples.put(name.baseName() + ".db.zst", new byte[1], List.of()),
-                canList ? continuity.compare(snapshot, _ -> loggedRevision, _ -> snapshot.fingerprint()) : snapshot));
+                canList
+                        ? continuity.compare(
+                                snapshot,
+                                _ -> new StoredLog.LoggedWrites(loggedRevision, isDiverged),
+                                _ -> snapshot.fingerprint())
+                        : snapshot));
         for (var host : hosts) {
             samples.publish(samples.putFiles(name, host, "the CA", true));
         }
@@ -273,8 +281,31 @@ class BackupLossesTest {
         assertThatThrownBy(() -> findLatest(SideEvidence.NONE))
                 .isInstanceOfSatisfying(
                         UnknownLatestException.class, e -> assertThat(e.hint()).contains("`-e until=60`"));
+        var refusal = catchThrowableOfType(LatestAfterLossException.class, () -> findLatest(SideEvidence.NONE));
+        var arguments = List.of("apply", "restore", "-e", "snapshot=prod/latest", "-y");
+        assertThat(new SuggestedCommand.Invocation(List.of(), List.of(), List.of(), Map.of(), arguments)
+                        .run(() -> refusal.formatHintForInput("prod/latest")))
+                .contains("`runbook apply restore -y -e snapshot=" + store.url() + "/" + good.baseName()
+                        + " -e until=60`");
         var log = StoredLog.read(store, Optional.empty(), SampleBackups.NOW);
         assertThat(log.findLastPieceAfter(log.backups().getLast())).contains(lost);
+        assertThat(log.isLost(lost, log.backups().getLast())).isTrue();
+    }
+
+    @Test
+    void findsLossOfLoggedWritesAfterClusterHasPassedTheirRevision() throws Exception {
+        var piece = ship(backUp(GOOD), 60);
+        var before = StoredLog.read(store, Optional.empty(), SampleBackups.NOW);
+        var good = before.backups().getFirst();
+        assertThat(before.isLost(piece, good)).isFalse();
+        before.recordDivergence(store, piece.history());
+
+        var log = StoredLog.read(store, Optional.empty(), SampleBackups.NOW);
+        assertThat(log.isLost(piece, good)).isTrue();
+        isDiverged = log.describeWritesAfter(good).diverged();
+        loggedRevision = log.describeWritesAfter(good).revision();
+        backUp(GOOD.at(70, 10L, 50L, 70L));
+        assertThat(listOpenLosses()).extracting(Backup::name).containsExactly(good.name());
     }
 
     /** Begins a history with a backup. */

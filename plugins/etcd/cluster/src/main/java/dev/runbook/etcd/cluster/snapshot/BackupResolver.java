@@ -96,8 +96,12 @@ public interface BackupResolver {
         return Optional.empty();
     }
 
-    /** The last entry of a shipped log, with a revision and a time that it has reached. */
-    record EndOfLog(String clusterId, long index, long revision, Instant time) {}
+    /**
+     * The last entry of a shipped log, with a revision and a time that it has reached.
+     *
+     * @param lost whether the store shows that the cluster lacks the entry, even if it has passed the revision since
+     */
+    record EndOfLog(String clusterId, long index, long revision, Instant time, boolean lost) {}
 
     /** Returns how far the names in the store show its log to go, or empty if the log has no entry after the backup. */
     default Optional<EndOfLog> findEndOfLogAfter(Path local) throws IOException {

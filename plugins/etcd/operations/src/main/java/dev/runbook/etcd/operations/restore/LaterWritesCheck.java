@@ -51,11 +51,14 @@ record LaterWritesCheck(ClusterFacts cluster, FactSources sources, Path snapshot
                     Optional.empty(),
                     Optional.empty(),
                     snapshots.sampleWrites(snapshot));
-            if (end.isPresent() && !isOnRunningMember(end.get()) && !isOnDisk(end.get(), data)) {
+            if (end.isPresent()
+                    && (end.get().lost() || (!isOnRunningMember(end.get()) && !isOnDisk(end.get(), data)))) {
                 throw new UnfulfilledRequestException(
                         describe(
                                 location,
                                 name.get(),
+                                // After a loss, `latest` would mean the history that began later.
+                                end.get().lost() ? Long.toString(end.get().revision()) : "latest",
                                 "the backup " + location + " ends at revision " + facts.revision()
                                         + ", but the log in its store goes on to revision "
                                         + end.get().revision() + " ("
@@ -67,6 +70,7 @@ record LaterWritesCheck(ClusterFacts cluster, FactSources sources, Path snapshot
                     describe(
                             location,
                             name.get(),
+                            "latest",
                             "cannot check whether the store has writes from after the backup " + location + ": "
                                     + e.getMessage()),
                     e);
@@ -102,21 +106,23 @@ record LaterWritesCheck(ClusterFacts cluster, FactSources sources, Path snapshot
                         directory.data().index() >= end.index() && directory.highestRevision() >= end.revision());
     }
 
-    private static Problem describe(String location, String name, String summary) {
+    private static Problem describe(String location, String name, String until, String summary) {
         var arguments = SuggestedCommand.Invocation.current().arguments();
         var input = arguments.contains("backup=" + location) ? "backup=" : "snapshot=";
         return Problem.onCommandLine(
                 CODE,
                 summary,
-                "to recover every write, run " + suggestReplay(arguments, location, input)
+                "to recover every write, run "
+                        + suggestReplay(arguments, until.equals("latest") ? location : name, input, until)
                         + ". To restore only the backup, run "
                         + SuggestedCommand.repeatWith(input + name).inBackticks());
     }
 
     /** Only two shipped runbooks are known to have the input {@code until}. */
-    private static String suggestReplay(List<String> arguments, String location, String input) {
+    private static String suggestReplay(List<String> arguments, String location, String input, String until) {
         if (arguments.contains("restore") || arguments.contains("restore-elsewhere")) {
-            return SuggestedCommand.repeatWith("until=latest").inBackticks();
+            return SuggestedCommand.repeatWith(input + location, "until=" + until)
+                    .inBackticks();
         }
         var keys = new ArrayList<String>();
         for (int index = 0; index + 1 < arguments.size(); index++) {
@@ -125,7 +131,7 @@ record LaterWritesCheck(ClusterFacts cluster, FactSources sources, Path snapshot
             }
         }
         return SuggestedCommand.apply("replay")
-                        .withInputs("snapshot=" + location, "to=latest.db")
+                        .withInputs("snapshot=" + location, "until=" + until, "to=latest.db")
                         .with(keys)
                         .inBackticks()
                 + " and then "
