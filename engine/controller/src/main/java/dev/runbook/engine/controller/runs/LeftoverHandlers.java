@@ -150,7 +150,7 @@ public final class LeftoverHandlers {
                     .filter(host -> isPendingHandler(state, step.index(), host) && !state.skipsHandler(step, host))
                     .forEach(host -> add(due, step.name(), host));
         }
-        return due;
+        return Collections.unmodifiableMap(due);
     }
 
     private static List<TaskRecord> listTasks(List<RunEvent> events) {

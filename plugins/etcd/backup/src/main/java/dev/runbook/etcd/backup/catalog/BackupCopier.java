@@ -89,7 +89,13 @@ public final class BackupCopier {
                 .toList();
         return backup.hasCompleteSnapshot() && !backup.isUnreadable()
                 ? new Backup(
-                        backup.directory(), backup.name(), complete, backup.checks(), objects, backup.futureDated(), backup.readFailure())
+                        backup.directory(),
+                        backup.name(),
+                        complete,
+                        backup.checks(),
+                        objects,
+                        backup.futureDated(),
+                        backup.readFailure())
                 : backup;
     }
 
