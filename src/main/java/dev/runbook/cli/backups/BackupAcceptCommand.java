@@ -8,6 +8,7 @@ import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.etcd.backup.catalog.BackupCatalog;
 import dev.runbook.etcd.backup.catalog.BackupLocation;
 import dev.runbook.etcd.backup.catalog.BackupLocation.BackupSelector.BackupNameSelector;
+import dev.runbook.etcd.backup.catalog.BackupLosses;
 import dev.runbook.etcd.backup.catalog.ClusterBackupCatalog;
 import dev.runbook.etcd.backup.store.BackupStore;
 import java.io.IOException;
@@ -40,7 +41,13 @@ final class BackupAcceptCommand extends AbstractBackupReadingCommand {
         }
         try (var opened = BackupHandle.find(terminal, stores, text)) {
             var backup = opened.backup();
-            var lost = readCluster(opened.store(), opened).losses().listOpen(backup);
+            var cluster = readCluster(opened.store(), opened);
+            if (BackupLosses.hasLaterBackupOfSuccessor(backup, cluster.backups())) {
+                throw new UsageException(
+                        "the site that has replaced the one of " + backup.name().baseName()
+                                + " has a newer backup, which would stay `latest`; stop the backups of that site, back up this site again, and accept that backup");
+            }
+            var lost = cluster.losses().listOpen(backup);
             if (lost.isEmpty()) {
                 terminal.printNote(backup.name().baseName() + " has no loss that waits for a decision.");
             }

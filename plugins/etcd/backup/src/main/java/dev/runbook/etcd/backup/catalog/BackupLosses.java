@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /**
  * Decides which backups are of a cluster that has lost data, or of a site that a restore has replaced. A loss stays open
  * from one backup to the next, because a compaction erases its evidence. A loss ends with a restore, when the cluster has
- * the writes again, when the operator accepts the new data, or when the earlier backup is deleted.
+ * the writes again, when the operator accepts the new data, or when no backup from before the loss remains.
  *
  * <p>The rules use only their arguments. Every list of backups has the newest backup first.
  */
@@ -76,9 +76,31 @@ public final class BackupLosses {
 
     /** Returns the earlier backups whose writes a backup lacks, unless the operator has accepted that. */
     public List<Backup> listOpen(Backup backup) {
-        return select(all, findLoss(backup).open())
+        return selectOpen(findLoss(backup))
                 .filter(earlier -> !earlier.isLossAccepted())
                 .toList();
+    }
+
+    /** A lifecycle rule or an interrupted copy must not end a loss, so an older backup stands in for a missing one. */
+    private Stream<Backup> selectOpen(Loss loss) {
+        if (loss.open().isEmpty() || loss.successor().isPresent() || chain.isEmpty()) {
+            return select(all, loss.open());
+        }
+        var stillOpen = findLoss(chain.getFirst()).open();
+        return loss.open().stream()
+                .flatMap(name -> select(all, List.of(name))
+                        .findFirst()
+                        .or(() -> BackupName.parse(name)
+                                .filter(_ -> stillOpen.contains(name))
+                                .flatMap(this::findBackupBefore))
+                        .stream())
+                .distinct();
+    }
+
+    private Optional<Backup> findBackupBefore(BackupName missing) {
+        return chain.stream()
+                .filter(backup -> BackupName.OLDEST_FIRST.compare(backup.name(), missing) < 0)
+                .findFirst();
     }
 
     /** Returns the last backups before the open and the ended losses, as the newest backup knows them. */
@@ -86,7 +108,7 @@ public final class BackupLosses {
         return chain.stream()
                 .limit(1)
                 .map(this::findLoss)
-                .flatMap(loss -> Stream.concat(select(all, loss.open()), select(all, loss.ended())))
+                .flatMap(loss -> Stream.concat(selectOpen(loss), select(all, loss.ended())))
                 .map(Backup::name)
                 .toList();
     }
@@ -99,10 +121,15 @@ public final class BackupLosses {
         }
         var compared = select(all, loss.open()).findFirst();
         // Pruning deletes the compared backup once the successor has a later one.
-        return compared.map(it -> !it.isLossAccepted())
-                .orElseGet(() -> all.stream()
-                        .takeWhile(later -> !later.name().equals(backup.name()))
-                        .anyMatch(later -> loss.successor().get().equals(StoredLog.getClusterId(later))));
+        return compared.map(it -> !it.isLossAccepted()).orElseGet(() -> hasLaterBackupOfSuccessor(backup, all));
+    }
+
+    /** Returns whether a backup is of a replaced site whose successor has been backed up since. */
+    public static boolean hasLaterBackupOfSuccessor(Backup backup, List<Backup> all) {
+        var successor = backup.findSnapshotContent().flatMap(Snapshot::loss).flatMap(Loss::successor);
+        return all.stream()
+                .takeWhile(later -> !later.name().equals(backup.name()))
+                .anyMatch(later -> successor.equals(Optional.of(StoredLog.getClusterId(later))));
     }
 
     /**

@@ -191,6 +191,39 @@ class BackupLossesTest {
     }
 
     @Test
+    void keepsLossOpenIfOnlyAnOlderBackupRemains() throws Exception {
+        var older = backUp(GOOD);
+        backUp(GOOD);
+        backUp(EMPTY);
+        new BackupPruner(readCluster())
+                .deleteBackup(store, readCluster().backups().get(1));
+
+        assertThatThrownBy(() -> findLatest(SideEvidence.NONE)).hasMessageContaining(older.baseName());
+        assertThat(prune()).contains(older);
+        var later = backUp(EMPTY);
+        assertThat(listOpenLosses()).extracting(Backup::name).containsExactly(older);
+        accept();
+        assertIsLatest(later);
+    }
+
+    @Test
+    void noticesLaterBackupOfSuccessor() throws Exception {
+        backUp(GOOD);
+        var restored = GOOD.restore("b", "new1", BUMP + 50);
+        backUp(restored);
+        backUp(GOOD);
+        var replaced = readCluster().backups().getFirst();
+
+        assertThat(BackupLosses.hasLaterBackupOfSuccessor(
+                        replaced, readCluster().backups()))
+                .isFalse();
+        backUp(restored);
+        assertThat(BackupLosses.hasLaterBackupOfSuccessor(
+                        replaced, readCluster().backups()))
+                .isTrue();
+    }
+
+    @Test
     void selectsTheAnswerOrTheRestoredBackup() throws Exception {
         var good = backUp(GOOD);
         backUp(EMPTY);
