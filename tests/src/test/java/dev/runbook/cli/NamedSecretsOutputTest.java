@@ -32,6 +32,7 @@ class NamedSecretsOutputTest {
     @Test
     void masksNamedValuesInEveryOutputOfEveryCommand() throws IOException {
         Files.writeString(directory.resolve("api_token.txt"), "zq-file\n");
+        Files.writeString(directory.resolve("read.txt"), "zq-read\n");
         Files.writeString(directory.resolve("site.yml"), """
             - hosts: a
               gather_facts: false
@@ -43,6 +44,9 @@ class NamedSecretsOutputTest {
                   shell: echo {{ db_password | quote }} {{ lookup('file', 'api_token.txt') }} {{ api_key }} >{{ playbook_dir }}/got
                   vars: {runbook_undo: "true {{ api_key }}"}
                 - {command: "echo shown {{ item.password }}", loop: "{{ users }}"}
+                - {command: printf z%s q-registered, register: admin_password}
+                - {slurp: {src: "{{ playbook_dir }}/read.txt"}, register: join_token}
+                - debug: {msg: "{{ join_token.content | b64decode }}"}
                 - debug: {msg: "{{ users }} {{ db_password }}"}
                 - shell: echo {{ api_key }} >&2; test -e {{ playbook_dir }}/ready
             """);
@@ -60,6 +64,21 @@ class NamedSecretsOutputTest {
             assertThat(result.exitCode()).as(result.toString()).isIn(0, ExitCode.STUCK.number());
             assertThat(readAll(result)).as(command).doesNotContain("zq-");
         }
+    }
+
+    @Test
+    void masksNamedValuesOnAnotherMachine() throws IOException {
+        Files.writeString(directory.resolve("site.yml"), """
+            [{hosts: a, gather_facts: false, tasks: [{command: "false {{ lookup('env', 'DB_TOKEN') }}"}]}]
+            """);
+        var id = run(ExitCode.STUCK, "apply -y site.yml -i inventory.yml").runId();
+
+        var other = new CliRunner(directory.resolve("other"));
+        other.run(directory, Map.of(), List.of("resume", "-y", id, "--from-node", "a", "-i", "inventory.yml"))
+                .expect(ExitCode.STUCK);
+
+        assertThat(other.run(directory, Map.of(), List.of("runs", "show", id)).stdout())
+                .contains("false ********");
     }
 
     @Test

@@ -7,9 +7,13 @@ import dev.runbook.engine.controller.testing.LocalShellsTestBase;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the next run of a playbook takes over the handlers that an earlier run has left due. */
 class DueHandlersTest extends LocalShellsTestBase {
@@ -24,10 +28,20 @@ class DueHandlersTest extends LocalShellsTestBase {
     private static final String STOP = "  - shell: test -e DIR/ready\n";
 
     private Optional<String> limit = Optional.empty();
+    private Optional<Path> checkout = Optional.empty();
 
     @Override
     protected RunbookLoadRequest createRequest() {
         var all = super.createRequest();
+        if (checkout.isPresent()) {
+            return new RunbookLoadRequest(
+                    checkout.get().resolve("runbook.yml"),
+                    List.of(checkout.get().resolve("inventory.yml")),
+                    all.values(),
+                    limit,
+                    Set.of(),
+                    all.environment());
+        }
         return new RunbookLoadRequest(
                 all.runbook(), all.inventories(), all.values(), limit, Set.of(), all.environment());
     }
@@ -101,6 +115,46 @@ class DueHandlersTest extends LocalShellsTestBase {
         succeed(playbook);
 
         assertThat(directory.resolve("a.log")).hasContent("reload");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "  - {include_role: {name: app}, when: seen.rc != 0}\n",
+                "  - {meta: end_host, when: seen.rc == 0}\n  - include_role: {name: app}\n"
+            })
+    void refusesAPlaybookInWhichAResultDecidesWhetherTheHandlerRuns(String include) throws Exception {
+        Files.writeString(
+                Files.createDirectories(directory.resolve("roles/app/tasks")).resolve("main.yml"),
+                CHANGE.replace("DIR", directory.toString()));
+        Files.writeString(
+                Files.createDirectories(directory.resolve("roles/app/handlers")).resolve("main.yml"),
+                "- {name: Reload, command: 'true'}");
+        var start = """
+            - hosts: a
+              gather_facts: false
+              tasks:
+              - {command: test -e DIR/a.conf, register: seen, failed_when: false}
+            """;
+        stop(start + include + STOP);
+
+        assertThat(plan(start + include + STOP)).isInstanceOf(PlanResult.PreflightFailure.class);
+        assertThat(problems.getLast().toString()).contains("-e allow=handler-due");
+        succeed(start + "  - include_role: {name: app}\n");
+    }
+
+    @Test
+    void takesOverTheHandlerInAnotherCheckout() throws Exception {
+        stop(PLAY + CHANGE + STOP);
+        for (var name : List.of("second", "third")) {
+            checkout = Optional.of(Files.createDirectory(directory.resolve(name)));
+            for (var file : List.of("runbook.yml", "inventory.yml")) {
+                Files.copy(directory.resolve(file), checkout.get().resolve(file));
+            }
+            succeed(PLAY + CHANGE + STOP);
+
+            assertThat(directory.resolve("a.log")).hasContent("reload");
+        }
     }
 
     @Test

@@ -351,15 +351,75 @@ class RepeatedReadsTest extends LocalShellsTestBase {
         }
     }
 
-    @Test
-    void resumeIgnoresChangesOfTheRunItself() throws Exception {
-        var run = apply(PLAY + FIND + "  - shell: touch DIR/data/own; test -e DIR/ready\n" + GUARDED)
+    @ParameterizedTest
+    @ValueSource(strings = {"", "  - shell: 'true'\n"})
+    void resumeRefusesAGuardThatTheRunItselfHasMadeFalse(String change) throws Exception {
+        var run = apply(PLAY + change + FIND + "  - shell: touch DIR/data/own; test -e DIR/ready\n" + GUARDED)
                 .run();
         Files.createFile(directory.resolve("ready"));
         Files.writeString(directory.resolve("data/own"), "grown");
 
+        assertThat(resume(run).toString()).contains("If this run has made that change", "allow=read-changed");
+        assertThat(directory.resolve("out")).doesNotExist();
+        assertThat(resumeAllowing(engine.findRun(run), "read-changed")).isInstanceOf(RunOutcome.SuccessOutcome.class);
+        assertThat(directory.resolve("out")).exists();
+    }
+
+    @Test
+    void resumeIgnoresChangesOfTheRunItselfThatGuardNoRemainingTask() throws Exception {
+        var run = apply(PLAY + FIND + GUARDED + "  - shell: touch DIR/data/own; test -e DIR/ready\n"
+                        + "  - shell: echo {{ found.matched }} {{ ansible_hostname }} >DIR/last")
+                .run();
+        Files.createFile(directory.resolve("ready"));
+
+        assertThat(resume(run)).isInstanceOf(RunOutcome.SuccessOutcome.class);
+    }
+
+    @Test
+    void resumeRefusesATaskThatTheFactsNowRuleOut() throws Exception {
+        var uname = Files.createDirectory(directory.resolve("bin")).resolve("uname");
+        Files.writeString(uname, "#!/bin/sh\necho Linux $(cat " + directory + "/kernel) x86_64\n");
+        assertThat(uname.toFile().setExecutable(true)).isTrue();
+        Files.writeString(directory.resolve("kernel"), "old");
+        shellWrapper = "PATH=" + uname.getParent() + ":$PATH; ";
+        var run = apply(PLAY + STOP + "  - {shell: echo >DIR/out, when: ansible_kernel == 'old'}")
+                .run();
+        Files.createFile(directory.resolve("ready"));
+        Files.writeString(directory.resolve("kernel"), "new");
+
+        assertThat(resume(run).toString()).contains("allow=read-changed");
+        Files.writeString(directory.resolve("kernel"), "old");
         assertThat(resume(run)).isInstanceOf(RunOutcome.SuccessOutcome.class);
         assertThat(directory.resolve("out")).exists();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"changed_when: false", "changed_when: false, register: seen, failed_when: seen.rc != 0"})
+    void resumeRefusesACheckThatIsACommand(String keywords) throws Exception {
+        var run = apply(PLAY + "  - {command: test ! -e DIR/data/new.yml, " + keywords + "}\n" + STOP
+                        + "  - shell: echo >DIR/out")
+                .run();
+        Files.createFile(directory.resolve("ready"));
+
+        assertThat(resume(run).toString()).contains("allow=read-not-repeated");
+        assertThat(resumeAllowing(engine.findRun(run), "read-not-repeated"))
+                .isInstanceOf(RunOutcome.SuccessOutcome.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void resumeRefusesAGuardAroundAnIncludeThatAResultNames(int layout) throws Exception {
+        var included = List.of(FIND + STOP + GUARDED, STOP + GUARDED, FIND).get(layout);
+        Files.writeString(directory.resolve("part.yml"), included.replace("DIR", directory.toString()));
+        var run = apply(PLAY + (layout == 1 ? FIND : "") + "  - {command: echo part, register: part}\n"
+                        + "  - include_tasks: '{{ part.stdout }}.yml'\n" + (layout == 2 ? STOP + GUARDED : ""))
+                .run();
+        assertThat(resume(run)).isInstanceOf(RunOutcome.StoppedOutcome.class);
+        Files.createFile(directory.resolve("ready"));
+        changeFiles();
+
+        assertThat(resume(run).toString()).contains("allow=read-changed");
+        assertThat(directory.resolve("out")).doesNotExist();
     }
 
     @Test

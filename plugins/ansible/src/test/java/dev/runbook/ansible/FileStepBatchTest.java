@@ -106,8 +106,9 @@ class FileStepBatchTest extends LocalShellsTestBase {
             Files.move(directory.resolve("state"), directory.resolve("lost"));
             Files.move(directory.resolve("earlier"), directory.resolve("state"));
 
-            var result =
-                    engine.resume(engine.findRun(prepared.plan().run().id()), prepared.fleet(), List.of(), listener);
+            var run = engine.findRun(prepared.plan().run().id());
+            run.setAllowedProblems(List.of("read-not-repeated"));
+            var result = engine.resume(run, prepared.fleet(), List.of(), listener);
 
             assertThat(result.outcome().toString()).contains("the local journal is out of date");
             assertThat(directory.resolve("log")).hasContent("ran");

@@ -2,6 +2,7 @@ package dev.runbook.api.model;
 
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.BitSet;
 import java.util.List;
@@ -30,6 +31,7 @@ final class NamedSecrets {
                 .forEach(this::add);
         if (value.length() >= MIN_LENGTH_INSIDE_WORD) {
             add(Base64.getEncoder().encodeToString(value.getBytes(StandardCharsets.UTF_8)));
+            addBase64Parts(value.getBytes(StandardCharsets.UTF_8));
             var encoded = URLEncoder.encode(value, StandardCharsets.UTF_8);
             add(encoded);
             // Jinja's urlencode differs from the encoding of a form.
@@ -37,6 +39,16 @@ final class NamedSecrets {
                     .replace("*", "%2A")
                     .replace("%2F", "/")
                     .replace("%7E", "~"));
+        }
+    }
+
+    /** Adds the Base64 forms that a value has inside a longer text, such as {@code user:password}. */
+    private void addBase64Parts(byte[] bytes) {
+        for (int from = 0; from < 3; from++) {
+            int length = (bytes.length - from) / 3 * 3;
+            if (length > MIN_LENGTH_INSIDE_WORD) {
+                add(Base64.getEncoder().encodeToString(Arrays.copyOfRange(bytes, from, from + length)));
+            }
         }
     }
 

@@ -3,6 +3,7 @@ package dev.runbook.api.model;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 
 /**
  * Masks values that look like secrets in configuration files and log lines. Everything that prints or records text from
@@ -61,8 +62,9 @@ public final class SecretMasker {
      * the policy.
      */
     public static final class OutputPolicy {
-        /** The number of digits from which a number can be a secret, unlike a length or a count. */
-        private static final int MIN_DIGITS = 4;
+        /** Matches counts and choices, such as {@code update_password: always}, whose mask would garble all output. */
+        private static final Pattern COMMON_VALUE = Pattern.compile(
+                ".|[-.\\d]{1,3}|(?i:always|never|on_create|auto|enabled|disabled|present|absent|ok|file)");
 
         private final NamedSecrets secrets = new NamedSecrets();
         private volatile boolean showsCommands = true;
@@ -96,18 +98,21 @@ public final class SecretMasker {
                     && SettingName.parse(name).canHoldSecret();
         }
 
+        /** Returns whether a name makes its value a secret, whatever that value looks like. */
+        public static boolean namesSecret(String name) {
+            return SettingName.mayContainNameOfSecret(name)
+                    && SettingName.parse(name).namesSecret();
+        }
+
         /** Returns the name that decides about an entry of a mapping. All entries of {@code db_passwords} are secrets. */
         public static String nameEntry(String owner, Object key) {
-            return SettingName.mayContainNameOfSecret(owner)
-                            && SettingName.parse(owner).namesSecret()
-                    ? owner + " " + key
-                    : key.toString();
+            return namesSecret(owner) ? owner + " " + key : key.toString();
         }
 
         /** Masks a string or a number from now on if its name makes it a secret, and returns whether it is one. */
         public boolean addIfSecret(String name, Object value) {
-            boolean isSecret = (value instanceof String
-                            || (value instanceof Number && value.toString().length() >= MIN_DIGITS))
+            boolean isSecret = (value instanceof String || value instanceof Number)
+                    && !COMMON_VALUE.matcher(value.toString()).matches()
                     && canHoldSecret(name)
                     && isSecret(name, value.toString());
             if (isSecret) {

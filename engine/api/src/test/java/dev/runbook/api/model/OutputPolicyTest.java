@@ -17,6 +17,9 @@ class OutputPolicyTest {
             API_TOKEN     | tulip  | Basic dHVsaXA=      | Basic ********
             db_password   | ab     | table ab            | table ********
             db_password   | true   | it is true          | it is true
+            use_password  | 1      | status 1            | status 1
+            set_password  | always | always runs         | always runs
+            db_password   | tulip-471 | dTp0dWxpcC00NzE= | dTp0********NzE=
             password_file | /a/b.c | read /a/b.c         | read /a/b.c
             db_user       | tulip  | hello tulip         | hello tulip
             """)

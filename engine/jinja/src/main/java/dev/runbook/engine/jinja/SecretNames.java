@@ -1,6 +1,8 @@
 package dev.runbook.engine.jinja;
 
 import dev.runbook.api.model.SecretMasker.OutputPolicy;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 
@@ -20,6 +22,9 @@ public final class SecretNames {
                 map.forEach((key, item) -> {
                     boolean describesTask = map.containsKey("changed") && !RESULT_FIELDS.contains(key.toString());
                     note(describesTask ? key.toString() : OutputPolicy.nameEntry(name, key), item);
+                    if (key.equals("content") && "base64".equals(map.get("encoding")) && item instanceof String text) {
+                        noteDecoded(OutputPolicy.nameEntry(name, key), text);
+                    }
                 });
             default -> {
                 if (OutputPolicy.canHoldSecret(name)) {
@@ -28,6 +33,17 @@ public final class SecretNames {
             }
         }
         return value;
+    }
+
+    /** A task that has read a file uses its content only after decoding it. */
+    private static void noteDecoded(String name, String base64) {
+        try {
+            if (OutputPolicy.canHoldSecret(name)) {
+                note(name, new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8));
+            }
+        } catch (IllegalArgumentException _) {
+            // No template can decode this text either.
+        }
     }
 
     /** Notes a value that is reached through a variable and its keys and indexes. */

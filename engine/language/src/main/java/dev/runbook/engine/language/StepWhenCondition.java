@@ -91,6 +91,12 @@ public sealed interface StepWhenCondition {
         /** The role of a step that has guards, or a check of {@code creates} or {@code removes}. */
         public static final StepExecutionRole GUARDED = new StepExecutionRole("GUARDED");
 
+        /** The role of a step whose result is registered under the name of a secret. */
+        public static final StepExecutionRole PRINTS_SECRET = new StepExecutionRole("PRINTS_SECRET");
+
+        /** Stands for every read of a run, where a forecast has not seen the tasks that could tell the guards. */
+        public static final TaskOrigin ANY_READ = new TaskOrigin("any read", "");
+
         public TaskCondition(Map<String, HostTask> hosts, Optional<TaskOrigin> origin) {
             this(hosts, origin, false, Set.of(), Set.of());
         }

@@ -21,6 +21,7 @@ import dev.runbook.engine.runtime.journal.TaskRecord;
 import dev.runbook.engine.runtime.plan.HandlerTrigger;
 import dev.runbook.engine.runtime.plan.Planner;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -28,6 +29,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -46,47 +48,102 @@ public final class LeftoverHandlers {
         var inventories = normalize(request.inventories().stream()
                 .map(path -> HostListParser.makeInventoryPathAbsolute(path, environment))
                 .toList());
+        var own = new ArrayList<Run>();
+        var all = new ArrayList<Run>();
         var due = new TreeMap<String, List<String>>();
-        // A run takes over the handlers of its hosts, so the newest run that has a record of them decides.
-        var decided = new HashSet<String>();
         try {
-            for (var run : store.listRuns()) {
-                var events = store.readEventsBeforeCorruption(run);
+            for (var id : store.listRuns()) {
+                var events = store.readEventsBeforeCorruption(id);
                 if (events.isEmpty()
                         || !(events.getFirst() instanceof RunEvent.RunBegan began)
-                        || RunIdentityGenerator.isSimulatedRunId(run)
-                        || !Path.of(began.call().runbookFile()).normalize().equals(file)
-                        || Collections.disjoint(normalize(began.call().inventories()), inventories)) {
+                        || RunIdentityGenerator.isSimulatedRunId(id)) {
                     continue;
                 }
-                var state = JournalFile.replayEvents(events);
-                if (state.listPlannedSteps().stream()
+                var earlier = Path.of(began.call().runbookFile()).normalize();
+                boolean isOwn = earlier.equals(file)
+                        && !Collections.disjoint(normalize(began.call().inventories()), inventories);
+                if (!isOwn && !isCopy(began.call(), file, inventories, request)) {
+                    continue;
+                }
+                var run = new Run(id, began, events, JournalFile.replayEvents(events));
+                if (run.state().listPlannedSteps().stream()
                         .flatMap(RunPlan.Step::streamActions)
                         .anyMatch(MarkRevertedAction.class::isInstance)) {
                     continue;
                 }
-                var hosts = new HashSet<>(began.hosts());
-                if (hasEndedAs(events, RunEvent.ExitState.SUCCEEDED)) {
-                    var inputs = began.call().inputs();
-                    if (!inputs.containsKey(RunInvocation.LIMIT) && !inputs.containsKey(RunInvocation.UNREACHABLE)) {
+                all.add(run);
+                if (isOwn) {
+                    own.add(run);
+                    if (run.hasSucceededEverywhere()) {
                         break;
-                    }
-                    decided.addAll(hosts);
-                } else if (keepsChanges(events, state)) {
-                    hosts.removeAll(decided);
-                    store.findRevertingRun(run).ifPresent(revert -> hosts.removeAll(listHosts(store, revert)));
-                    listDue(events)
-                            .forEach((handler, notified) ->
-                                    notified.stream().filter(hosts::contains).forEach(host -> add(due, handler, host)));
-                    if (state.isStopped() && hasInterpreterReport(events, state)) {
-                        decided.addAll(hosts);
                     }
                 }
             }
+            // A copy may serve another site with the same host names, so its success clears no handler of these files.
+            addDue(store, own, due);
+            addDue(store, all, due);
         } catch (IOException e) {
             throw new UsageException("cannot look for the due handlers of earlier runs: " + e.getMessage());
         }
         return due;
+    }
+
+    private record Run(String id, RunEvent.RunBegan began, List<RunEvent> events, RunState state) {
+        boolean hasSucceededEverywhere() {
+            var inputs = began.call().inputs();
+            return hasEndedAs(events, RunEvent.ExitState.SUCCEEDED)
+                    && !inputs.containsKey(RunInvocation.LIMIT)
+                    && !inputs.containsKey(RunInvocation.UNREACHABLE);
+        }
+    }
+
+    /** A run takes over the handlers of its hosts, so the newest run that has a record of them decides. */
+    private static void addDue(RunStore store, List<Run> newestFirst, Map<String, List<String>> due)
+            throws IOException {
+        var decided = new HashSet<String>();
+        for (var run : newestFirst) {
+            var hosts = new HashSet<>(run.began().hosts());
+            if (run.hasSucceededEverywhere()) {
+                return;
+            } else if (hasEndedAs(run.events(), RunEvent.ExitState.SUCCEEDED)) {
+                decided.addAll(hosts);
+            } else if (keepsChanges(run.events(), run.state())) {
+                hosts.removeAll(decided);
+                store.findRevertingRun(run.id()).ifPresent(revert -> hosts.removeAll(listHosts(store, revert)));
+                listDue(run.events())
+                        .forEach((handler, notified) ->
+                                notified.stream().filter(hosts::contains).forEach(host -> add(due, handler, host)));
+                if (run.state().isStopped() && hasInterpreterReport(run.events(), run.state())) {
+                    decided.addAll(hosts);
+                }
+            }
+        }
+    }
+
+    /** Returns whether a run has used these files at other paths, as in another checkout or with a temporary inventory. */
+    private static boolean isCopy(RunInvocation call, Path file, Set<Path> inventories, RunbookLoadRequest request)
+            throws UsageException {
+        var earlier = Path.of(call.runbookFile()).normalize();
+        var earlierInventories = normalize(call.inventories());
+        if (!Objects.equals(earlier.getFileName(), file.getFileName())) {
+            return false;
+        }
+        if (!Collections.disjoint(earlierInventories, inventories)) {
+            return !Files.exists(earlier)
+                    || (Files.exists(file) && call.runbookSha256().equals(LocalFileHash.hashFiles(List.of(file))));
+        }
+        var content = LocalFileHash.hashFiles(request.inventories().stream()
+                .map(request.environment().workingDirectory()::resolve)
+                .toList());
+        boolean hasMovedAlong = earlierInventories.stream()
+                .filter(Path::isAbsolute)
+                .anyMatch(path -> inventories.contains(
+                        file.resolve(earlier.relativize(path)).normalize()));
+        return call.inventorySha256().equals(content)
+                && (hasMovedAlong
+                        || (content.isPresent()
+                                && earlier.equals(file)
+                                && earlierInventories.stream().noneMatch(Files::exists)));
     }
 
     /** Leaves out the variables next to the playbook, which the inventories of different sites share. */
@@ -125,7 +182,7 @@ public final class LeftoverHandlers {
     public static Map<String, List<String>> listDue(List<RunEvent> events) {
         var state = JournalFile.replayEvents(events);
         if (!keepsChanges(events, state)) {
-            return Map.of();
+            return new TreeMap<>();
         }
         if (hasInterpreterReport(events, state)) {
             return state.failures().dueHandlers();
@@ -216,8 +273,8 @@ public final class LeftoverHandlers {
                 .with(RecordedArguments.of(request, loaded).listSelectionOptions());
         return Optional.of(Problem.onCommandLine(
                 AllowedProblems.HANDLER_DUE,
-                "an earlier run has left handlers due that this run would not execute: " + String.join("; ", dropped),
-                "restore the handlers under their earlier names. To drop them instead, do their work by hand, and run "
+                "an earlier run has left handlers due that this run may not execute: " + String.join("; ", dropped),
+                "resume that run, or give the play handlers of these names that depend on no result. To drop those that this run does not reach, do their work by hand, and run "
                         + command.inBackticks()));
     }
 }

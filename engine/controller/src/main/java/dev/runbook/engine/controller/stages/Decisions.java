@@ -24,7 +24,12 @@ import java.util.stream.Stream;
 /** What an evaluation has decided: which tasks have a step on which hosts, and with which arguments. */
 record Decisions(List<Decision> all) {
     /** A step that may change its host, with the reading tasks that may decide it. */
-    record Guarded(Decision decision, Set<TaskOrigin> guards, boolean isUncertain) {}
+    record Guarded(Decision decision, Set<TaskOrigin> guards, boolean isUncertain) {
+        /** Replaces {@link TaskCondition#ANY_READ} with the given reads. */
+        Guarded resolve(Set<TaskOrigin> allReads) {
+            return guards.contains(TaskCondition.ANY_READ) ? new Guarded(decision, allReads, isUncertain) : this;
+        }
+    }
 
     /** Returns the steps with guards that the run has not passed. */
     static List<Guarded> listGuarded(Progress.Stage first, Forecast forecast, FinishedTasks finished, RunState state) {
@@ -33,11 +38,14 @@ record Decisions(List<Decision> all) {
             if (step.when().orElse(null) instanceof TaskCondition(var hosts, var origin, var _, var _, var guards)) {
                 var task = origin.orElse(
                         new TaskOrigin(step.name(), step.position().toString()));
+                boolean isUnread = guards.contains(TaskCondition.ANY_READ);
                 new TreeMap<>(hosts)
                         .forEach((host, own) -> all.add(new Guarded(
                                 new Decision(host, task.name(), task.location(), ""),
-                                own.uncertainty().isEmpty() && onlyObserves(step, host) ? Set.of() : guards,
-                                own.uncertainty().isPresent())));
+                                !isUnread && own.uncertainty().isEmpty() && onlyObserves(step, host)
+                                        ? Set.of()
+                                        : guards,
+                                isUnread || own.uncertainty().isPresent())));
             }
         }
         int remaining = new Decisions(all.stream().map(Guarded::decision).toList())

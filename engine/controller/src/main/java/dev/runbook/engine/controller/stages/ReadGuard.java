@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -167,23 +168,32 @@ public final class ReadGuard {
             Runnable restoreSecrets)
             throws IOException {
         var recorded = RecordedReads.read(store.resultsPath(tasks.run().id()), state);
-        if (!stored.planned().hasReads()
-                && !recorded.answers().hasReads()
-                && recorded.steps().isEmpty()) {
-            return Optional.empty();
-        }
-        var complete = stored.stopped().isPresent()
-                ? stored
-                : new Reevaluation.Stop(
-                        stored.planned(),
-                        Optional.empty(),
-                        Optional.of(stored.planned().with(recorded.answers()).with(stored.planned())));
-        var stop = correction.map(known -> known.retainReusedReads(complete)).orElse(complete);
         var finished = correction
                 .map(known -> new FinishedTasks(known.finishedTasks(), Map.of()))
                 .orElseGet(() -> FinishedTasks.of(state));
         // A correction has no replay, and keeps the result of every finished read.
         var laterReads = correction.isPresent() ? finished.locations() : reader.listLaterReads();
+        // A stop has the answers of its own moment for the later stages, and the newest facts decide the remaining
+        // tasks.
+        var original = stored.planned().with(recorded.answers()).with(stored.planned());
+        original.facts().putAll(recorded.answers().facts());
+        var asked = new Reevaluation.Stop(stored.planned(), Optional.empty(), Optional.of(original));
+        var got = correction
+                .map(known -> known.retainReusedReads(asked))
+                .orElse(asked)
+                .later()
+                .orElseThrow();
+        Supplier<Optional<PlanChange>> lapsedGuard = () -> options.allows(AllowedProblems.READ_CHANGED)
+                ? Optional.empty()
+                : tasks.findLapsedGuard(got, laterReads, finished, state)
+                        .flatMap(found -> refuseChange(found, /* excludesOwnChanges= */ false, state, options));
+        if (!stored.planned().hasReads()
+                && !recorded.answers().hasReads()
+                && recorded.steps().isEmpty()) {
+            return got.facts().isEmpty() ? Optional.empty() : lapsedGuard.get();
+        }
+        var complete = stored.stopped().isPresent() ? stored : asked;
+        var stop = correction.map(known -> known.retainReusedReads(complete)).orElse(complete);
         Optional<PlanChange> change = Optional.empty();
         try (var planned = tasks.evaluate(stop.planned().with(stop.planned()))) {
             if (planned.failure().isPresent()) {
@@ -209,7 +219,12 @@ public final class ReadGuard {
         }
         var used = stop.later().orElse(stop.planned());
         try (var all = tasks.evaluate(used.with(used), laterReads)) {
-            var remaining = all.failure().isPresent() ? List.<Decisions.Guarded>of() : all.listGuarded(finished, state);
+            var allReads = listReadingTasks(replayed, recorded);
+            var remaining = all.failure().isPresent()
+                    ? List.<Decisions.Guarded>of()
+                    : all.listGuarded(finished, state).stream()
+                            .map(task -> task.resolve(allReads))
+                            .toList();
             // The comparison of the decisions covers the reads that the interpreter can make without results.
             var covered = new HashSet<>(all.reader().answers().listKeys());
             covered.retainAll(complete.later().orElse(complete.planned()).listKeys());
@@ -217,9 +232,11 @@ public final class ReadGuard {
                     ? Optional.<PlanChange>empty()
                     : findUndecidedChange(all.reader(), stop.stopped().orElse(used), remaining)
                             .flatMap(found -> refuseChange(found, stop.stopped().isPresent(), state, options))
-                            .or(() -> findChangedRead(replayed, recorded.answers(), covered, remaining)
+                            .or(() -> findUndecidedChange(all.reader(), got, remaining)
+                                    .or(() -> findChangedRead(replayed, recorded.answers(), covered, remaining))
                                     .flatMap(found ->
-                                            refuseChange(found, /* excludesOwnChanges= */ false, state, options)));
+                                            refuseChange(found, /* excludesOwnChanges= */ false, state, options)))
+                            .or(lapsedGuard);
             restoreSecrets.run();
             boolean hasMoved = correction.isPresent() || recorded.isCorrected();
             return refusal.or(() -> recorded.steps().stream()
@@ -227,6 +244,16 @@ public final class ReadGuard {
                     .flatMap(read -> checkStep(read, remaining, hasMoved, state, options).stream())
                     .findFirst());
         }
+    }
+
+    private static Set<TaskOrigin> listReadingTasks(
+            Map<String, Set<HostReader.Read>> replayed, RecordedReads recorded) {
+        var all = new HashSet<TaskOrigin>();
+        replayed.keySet().forEach(location -> all.add(new TaskOrigin(location, location)));
+        recorded.steps()
+                .forEach(read -> all.add(new TaskOrigin(
+                        read.step().name(), read.step().location().orElse(""))));
+        return all;
     }
 
     /** No evaluation can decide a task that also depends on a command, so every change of its guards counts. */

@@ -19,7 +19,7 @@ import java.util.Optional;
 /**
  * What the hosts have answered in all stages of a run, according to its results file.
  *
- * @param steps the finished steps that only read, and whose results the interpreter has asked for
+ * @param steps the finished steps that only read, and whose results or whose success later tasks may rest on
  */
 record RecordedReads(Answers answers, List<Step> steps, boolean isCorrected) {
     /** One read on one host. {@code output} is empty if the interpreter has not got it yet. */
@@ -46,6 +46,7 @@ record RecordedReads(Answers answers, List<Step> steps, boolean isCorrected) {
                     RecordingHostReader.readOutputs(file, position)
                             .forEach(output -> output.key()
                                     .ifPresent(key -> answers.reads().put(key, output.result())));
+                    answers.facts().putAll(RecordingHostReader.readFacts(file, position));
                     placements = file.read(position, Evaluation.PLANNED, Evaluation.StoredStage.class)
                             .map(stage -> stage.layout().placements())
                             .orElse(placements);
@@ -82,9 +83,10 @@ record RecordedReads(Answers answers, List<Step> steps, boolean isCorrected) {
     }
 
     private static boolean isRead(RunCommandAction command) {
-        return command.options().flatMap(CommandOptions::resultName).isPresent()
-                && (command.isObservation()
-                        || command.effect().equals(new RunCommandAction.CommandSideEffect.PermanentSideEffect(false)));
+        return command.isObservation()
+                ? command.options().flatMap(CommandOptions::resultName).isPresent()
+                : command.options().isPresent()
+                        && command.effect().equals(new RunCommandAction.CommandSideEffect.PermanentSideEffect(false));
     }
 
     private static RunCommandAction removeResultName(RunCommandAction command) {

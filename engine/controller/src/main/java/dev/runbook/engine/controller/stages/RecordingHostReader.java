@@ -28,6 +28,7 @@ record RecordingHostReader(HostReader live, ResultsFile results) implements Host
     record Output(Optional<CommandResult> result, Optional<String> key, Optional<String> checkAfterFailure) {}
 
     private static final String CONTROLLER = "controller: ";
+    private static final String FACTS = "facts of ";
     private static final String READS = "reads: ";
 
     /** The output of a script. {@code digest} is absent in the file of an older version. */
@@ -67,6 +68,14 @@ record RecordingHostReader(HostReader live, ResultsFile results) implements Host
                 : List.of();
     }
 
+    /** Returns the answer of {@link #gatherFacts} at a position, or an empty map for another entry. */
+    static Map<String, Map<String, Object>> readFacts(ResultsFile file, int position) {
+        var key = file.readKey(position);
+        return key.startsWith(FACTS)
+                ? file.read(position, key, HostFacts.class).orElseThrow().byHost()
+                : Map.of();
+    }
+
     /** Returns the answer of {@link #readOnController} at a position. */
     static List<String> readTexts(ResultsFile file, int position) {
         return file.read(position, file.readKey(position), Texts.class)
@@ -77,7 +86,7 @@ record RecordingHostReader(HostReader live, ResultsFile results) implements Host
     @Override
     public Map<String, Map<String, Object>> gatherFacts(List<InventoryHost> hosts) {
         var names = hosts.stream().map(InventoryHost::name).sorted().toList();
-        return results.remember("facts of " + names, HostFacts.class, () -> new HostFacts(live.gatherFacts(hosts)))
+        return results.remember(FACTS + names, HostFacts.class, () -> new HostFacts(live.gatherFacts(hosts)))
                 .byHost();
     }
 

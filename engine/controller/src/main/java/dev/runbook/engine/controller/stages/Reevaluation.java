@@ -147,14 +147,7 @@ record Reevaluation(
      * not known: after a crash, and for the reads of later stages.
      */
     Optional<PlanChange> findOutdatedChange(Stop stop, Set<String> laterReads, FinishedTasks finished, RunState state) {
-        var repeated = new HashSet<>(stop.later().isPresent() ? laterReads : Set.of());
-
-        // A read that has yet to run gets the new value anyway, unless an earlier batch has made that read.
-        state.listPlannedSteps()
-                .forEach(step -> step.location()
-                        .filter(location -> !finished.locations().contains(location)
-                                && !finished.hosts().containsKey(location))
-                        .ifPresent(repeated::remove));
+        var repeated = listFinishedReads(stop.later().isPresent() ? laterReads : Set.of(), finished, state);
         if (stop.stopped().isPresent() && repeated.isEmpty()) {
             return Optional.empty();
         }
@@ -179,6 +172,53 @@ record Reevaluation(
                 // An interrupted task is continued, and has probably caused the change itself.
                 outdated.removeIf(decision -> stop.stopped().isEmpty() && hasBegun(decision, state));
                 return outdated.stream().findFirst().map(Decisions::describeChange);
+            }
+        }
+    }
+
+    /** A read that has yet to run gets the new value anyway, unless an earlier batch has made that read. */
+    private static Set<String> listFinishedReads(Set<String> laterReads, FinishedTasks finished, RunState state) {
+        var repeated = new HashSet<>(laterReads);
+        state.listPlannedSteps()
+                .forEach(step -> step.location()
+                        .filter(location -> !finished.locations().contains(location)
+                                && !finished.hosts().containsKey(location))
+                        .ifPresent(repeated::remove));
+        return repeated;
+    }
+
+    /**
+     * Returns a remaining change that its guards or the facts now rule out, even if the run itself has caused that. Such a
+     * guard can no longer reveal the data that has arrived during the stop.
+     *
+     * @param used the answers that the tasks have got
+     */
+    Optional<PlanChange> findLapsedGuard(Answers used, Set<String> laterReads, FinishedTasks finished, RunState state) {
+        var repeated = listFinishedReads(laterReads, finished, state);
+        try (var planned = evaluate(used.with(used), repeated)) {
+            if (planned.failure().isPresent()) {
+                return Optional.empty();
+            }
+            var keys = new HashSet<String>();
+            planned.listGuarded(finished, state)
+                    .forEach(task -> task.guards()
+                            .forEach(guard -> keys.addAll(planned.reader().listKeysOf(guard.location()))));
+            var current = planned.reader().answers().with(used);
+            if (keys.isEmpty() && current.facts().isEmpty()) {
+                return Optional.empty();
+            }
+            current.reads().keySet().removeAll(keys);
+            current.facts().clear();
+            try (var now = evaluate(current, repeated)) {
+                if (now.failure().isPresent()) {
+                    return now.failure();
+                }
+                var kept = new HashSet<List<String>>();
+                now.decisions(true).all().forEach(task -> kept.add(List.of(task.host(), task.location())));
+                return planned.listCertainChanges().skipTasks(finished).all().stream()
+                        .filter(task -> !kept.contains(List.of(task.host(), task.location())) && !hasBegun(task, state))
+                        .findFirst()
+                        .map(Decisions::describeChange);
             }
         }
     }

@@ -4,6 +4,7 @@ package dev.runbook.engine.interpreter.model;
 public final class ForecastLimits {
     private boolean hasEstimates;
     private boolean hasUnreadVariables;
+    private boolean hasUnreadTasks;
     private boolean mayUseAnyHost;
 
     /** Returns whether a value may be different in the run, so that the forecast cannot predict a failure. */
@@ -19,6 +20,16 @@ public final class ForecastLimits {
     /** Returns whether there is a host, or a file of tasks, that only the run can name. */
     public boolean mayUseAnyHost() {
         return mayUseAnyHost;
+    }
+
+    /** Returns whether there is a file of tasks that only the run can name. */
+    public boolean hasUnreadTasks() {
+        return hasUnreadTasks;
+    }
+
+    public void noteUnreadTasks() {
+        hasUnreadTasks = true;
+        hasUnreadVariables = true;
     }
 
     public void noteEstimateIf(boolean condition) {

@@ -5,6 +5,7 @@ import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.interpreter.model.Task;
 import dev.runbook.engine.interpreter.modules.ControlCall;
 import dev.runbook.engine.interpreter.variables.TaskScope;
+import dev.runbook.engine.language.StepWhenCondition.TaskCondition;
 import dev.runbook.engine.language.TaskOrigin;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -28,7 +29,7 @@ final class GuardTracker {
     private final Set<TaskOrigin> inherited = new HashSet<>();
 
     /** Returns the reads on which the conditions and the loop of a task rest. */
-    Set<TaskOrigin> listGuards(Task task, TaskScope scope) {
+    Set<TaskOrigin> listGuards(Task task, TaskScope scope, boolean hasUnreadTasks) {
         var deciding = new ArrayList<>(task.listConditions());
         for (var entry : task.own().entries()) {
             if (entry.name().equals("loop") || entry.name().startsWith("with_")) {
@@ -37,6 +38,9 @@ final class GuardTracker {
         }
         var guards = listReads(deciding, scope);
         guards.addAll(inherited);
+        if (hasUnreadTasks && !deciding.isEmpty()) {
+            guards.add(TaskCondition.ANY_READ);
+        }
         return guards;
     }
 
@@ -67,7 +71,7 @@ final class GuardTracker {
         var variables = new HashSet<String>();
         task.findRegister().ifPresent(variables::add);
         boolean isRead = !task.findConstantCondition("changed_when").orElse(true) || hasArgument(task, "read_only");
-        boolean mayEndPlay = alwaysFails || hasArgument(task, "that");
+        boolean mayEndPlay = alwaysFails || hasArgument(task, "that") || isCheck(task);
         for (var run : runs) {
             for (var item : run.items) {
                 variables.addAll(item.result.facts.keySet());
@@ -98,6 +102,17 @@ final class GuardTracker {
                     .computeIfAbsent(variable, _ -> new HashSet<>())
                     .addAll(reads));
         }
+    }
+
+    /** Returns whether a task may exist in order to fail, as a command does that changes nothing and has no result. */
+    private static boolean isCheck(Task task) {
+        if (task.findConstantCondition("ignore_errors").orElse(false)) {
+            return false;
+        }
+        return task.find("failed_when").isPresent()
+                ? task.findConstantCondition("failed_when").orElse(true)
+                : task.findRegister().isEmpty()
+                        && !task.findConstantCondition("changed_when").orElse(true);
     }
 
     private static boolean hasArgument(Task task, String name) {

@@ -11,18 +11,25 @@ import dev.runbook.engine.interpreter.stage.Trigger;
 import dev.runbook.engine.interpreter.variables.TaskScope;
 import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.language.expression.MissingValueException;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
-/** Finds the handlers of a play that a name or a topic notifies. */
-record HandlerNotifications(PlayScopes scopes, InheritedHandlers inherited, Set<List<String>> takenOver) {
+/**
+ * Finds the handlers of a play that a name or a topic notifies.
+ *
+ * @param takenOver the handler that has replaced an inherited one, by the inherited name and the host
+ * @param doubtful in a forecast, the handlers of the roles that the run may not include
+ */
+record HandlerNotifications(
+        PlayScopes scopes, InheritedHandlers inherited, Map<List<String>, Task> takenOver, List<Task> doubtful) {
     /** Only its name identifies an inherited handler, so each play that has such a handler takes it over once. */
     HandlerNotifications(PlayScopes scopes, InheritedHandlers inherited) {
-        this(scopes, inherited, new HashSet<>());
+        this(scopes, inherited, new HashMap<>(), new ArrayList<>());
     }
 
     /** Notifies the inherited handlers that a task names, as if the task had made its change again. */
@@ -50,13 +57,21 @@ record HandlerNotifications(PlayScopes scopes, InheritedHandlers inherited, Set<
             var named = findHandlers(name, host);
             for (var handler : handlers.reversed()) {
                 if ((DueHandlers.describe(handler).equals(name) || named.contains(handler))
-                        && takenOver.add(List.of(name, host.name()))) {
+                        && takenOver.putIfAbsent(List.of(name, host.name()), handler) == null) {
                     host.notifications.put(handler, Trigger.ALWAYS);
                     scopes.sources().stages().dueHandlers().recordTakeover(name, handler, host.name());
-                    inherited.markFound(name, host.name());
                 }
             }
         });
+    }
+
+    /** Counts an inherited handler as executed, unless a result decides whether the run gets here. */
+    void noteRun(Task handler, HostState host) {
+        if (host.doubt.isEmpty() && host.possibleExit.isEmpty() && !doubtful.contains(handler)) {
+            inherited.due().keySet().stream()
+                    .filter(name -> handler.equals(takenOver.get(List.of(name, host.name()))))
+                    .forEach(name -> inherited.markFound(name, host.name()));
+        }
     }
 
     /** As in Ansible, a task notifies the handlers that exist at the next flush, and a handler those that exist now. */

@@ -12,7 +12,9 @@ import dev.runbook.engine.interpreter.stage.StepResult;
 import dev.runbook.engine.interpreter.stage.StepWriter;
 import dev.runbook.engine.interpreter.variables.TaskLoop;
 import dev.runbook.engine.interpreter.variables.Variable;
+import dev.runbook.engine.language.StepWhenCondition.TaskCondition;
 import java.util.Optional;
+import java.util.Set;
 
 /** What a forecast does for an item where a run would use a result. */
 record ItemForecast(ItemRun item, Task task, ForecastLimits limits) {
@@ -38,6 +40,8 @@ record ItemForecast(ItemRun item, Task task, ForecastLimits limits) {
         forgetVariables(guess, subject);
         if (task.includes("tasks|role")) {
             limits.noteUnknownHosts();
+            limits.noteUnreadTasks();
+            sources.stages().writer().setGuards(Set.of(TaskCondition.ANY_READ));
         }
 
         boolean onlyReads = item.has(ModuleTrait.NEEDS_NO_HOST)

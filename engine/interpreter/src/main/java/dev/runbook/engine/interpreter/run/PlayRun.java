@@ -1,6 +1,7 @@
 package dev.runbook.engine.interpreter.run;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SecretMasker.OutputPolicy;
 import dev.runbook.api.model.SourcePosition;
 import dev.runbook.api.module.ModuleArguments;
 import dev.runbook.api.module.ModuleCall;
@@ -674,8 +675,10 @@ final class PlayRun {
         writer.beginTask(task, typed, runsOnce);
         sources.reader().beginTask(task.formatLocation(), writer.nextIndex());
         writer.setHandler(isInHandler);
-        var ownGuards = guards.listGuards(task, scope);
+        var ownGuards = guards.listGuards(task, scope, stages.limits().hasUnreadTasks());
         writer.setGuards(ownGuards);
+        writer.setSecretOutput(
+                task.findRegister().filter(OutputPolicy::namesSecret).isPresent());
         var name = task.source().map(source -> source.step().name()).orElseGet(task::describe);
         // Ansible runs these modules for the first host only, but without sharing their results.
         if (runsOnce || sources.modules().has(task, ModuleTrait.RUNS_ON_FIRST_HOST)) {
@@ -971,7 +974,14 @@ final class PlayRun {
         var loaded = new ArrayList<Runnable>();
         for (var inclusion : inclusions.values()) {
             problems.reportFailures(task.getCall().key(), () -> {
+                int known = play.includedHandlers().size();
                 var nodes = readInclusion(task, inclusion);
+                if (inclusion.hosts().values().stream().allMatch(Optional::isPresent)) {
+                    notifications
+                            .doubtful()
+                            .addAll(play.includedHandlers()
+                                    .subList(known, play.includedHandlers().size()));
+                }
                 loaded.add(() -> runInDoubt(inclusion.hosts(), hosts -> run(nodes, hosts)));
             });
         }
@@ -1025,6 +1035,7 @@ final class PlayRun {
                     var trigger = host.notifications.remove(handler);
                     if (trigger != null && !trigger.isNever()) {
                         notified.put(host, trigger);
+                        notifications.noteRun(handler, host);
                         // If the run skips this flush, the next flush runs the handler.
                         host.doubt.ifPresent(subject -> host.notifications.put(handler, Trigger.unknown(subject)));
                     }

@@ -96,6 +96,7 @@ public final class StepWriter {
     private Optional<TaskOrigin.Play> play = Optional.empty();
     private boolean runsOnce;
     private boolean isHandler;
+    private boolean hasSecretOutput;
     private Set<TaskOrigin> guards = Set.of();
 
     public StepWriter(int nextIndex) {
@@ -127,6 +128,7 @@ public final class StepWriter {
                 : Optional.empty();
         typed = definition;
         guards = Set.of();
+        hasSecretOutput = false;
         runsOnce = hasRunOnce && definition.isPresent();
     }
 
@@ -138,6 +140,11 @@ public final class StepWriter {
     /** Sets the reading tasks whose results may decide whether the current task runs. */
     public void setGuards(Set<TaskOrigin> reads) {
         guards = reads;
+    }
+
+    /** Sets whether the commands of the current task print a secret. */
+    public void setSecretOutput(boolean value) {
+        hasSecretOutput = value;
     }
 
     /** Replaces the name of the current task, as it is written, with the evaluated name. */
@@ -176,6 +183,9 @@ public final class StepWriter {
                         roles.add(StepWhenCondition.TaskCondition.GUARDED);
                     }
                 }
+            }
+            if (hasSecretOutput && ActionStep.isCommand(first.kind().type())) {
+                roles.add(StepWhenCondition.TaskCondition.PRINTS_SECRET);
             }
             entries.values().removeIf(List::isEmpty);
             StepInvocation<?> call = typed.isPresent()

@@ -2,6 +2,8 @@ package dev.runbook.engine.runtime.execute;
 
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.model.SecretMasker.OutputPolicy;
+import dev.runbook.engine.language.StepWhenCondition.TaskCondition;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunJournal;
 import dev.runbook.engine.runtime.journal.RunState;
@@ -42,6 +44,7 @@ final class RunEventRecorder {
             if (fencedBy.isPresent()) {
                 throw new LockOwnershipLostException(fencedBy.get());
             }
+            noteSecretOutput(event);
             first = writeError.isEmpty();
             if (first) {
                 appendEvent(event);
@@ -56,6 +59,20 @@ final class RunEventRecorder {
             onWriteError.run();
         }
         throw writeError.orElseThrow();
+    }
+
+    /** The output is journaled and printed before any task reads the variable whose name makes it a secret. */
+    private void noteSecretOutput(RunEvent event) {
+        if (event instanceof RunEvent.ActionEnded ended
+                && state.plan()
+                        .filter(plan -> ended.step() < plan.steps().size()
+                                && plan.steps().get(ended.step()).roles().contains(TaskCondition.PRINTS_SECRET))
+                        .isPresent()) {
+            ended.result()
+                    .findOutput()
+                    .ifPresent(output -> OutputPolicy.current()
+                            .addIfSecret("secret output", output.stdout().strip()));
+        }
     }
 
     /**

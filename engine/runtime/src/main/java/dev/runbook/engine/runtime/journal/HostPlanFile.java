@@ -1,5 +1,6 @@
 package dev.runbook.engine.runtime.journal;
 
+import dev.runbook.api.model.SecretMasker.OutputPolicy;
 import dev.runbook.api.model.Sha256;
 import dev.runbook.engine.runtime.journal.RunEvent.MissingPlanParts;
 import dev.runbook.engine.runtime.journal.RunEvent.RunBegan;
@@ -59,8 +60,9 @@ public record HostPlanFile(String text) {
      * The section that only one host stores.
      *
      * @param salt keeps other hosts from testing guesses against the digest of the section
+     * @param masked the texts in {@code part} that output must mask, because another controller lacks their variables
      */
-    record OwnDocument(String host, String salt, PlanPart part) {
+    record OwnDocument(String host, String salt, PlanPart part, Optional<List<String>> masked) {
         OwnDocument {
             Objects.requireNonNull(host);
             Objects.requireNonNull(part);
@@ -101,7 +103,10 @@ public record HostPlanFile(String text) {
         var sections = new TreeMap<String, String>();
         for (var host : hosts) {
             var salt = UUID.randomUUID().toString();
-            sections.put(host, encode(new OwnDocument(host, salt, PlanPart.ofHost(supplement, planned, host))));
+            var part = PlanPart.ofHost(supplement, planned, host);
+            var masked = Optional.of(OutputPolicy.current().listSecretsIn(JournalCodec.encodeValue(part)))
+                    .filter(values -> !values.isEmpty());
+            sections.put(host, encode(new OwnDocument(host, salt, part, masked)));
         }
         var digests = new TreeMap<>(sections);
         digests.replaceAll((_, section) -> Sha256.hashText(section));
@@ -268,6 +273,7 @@ public record HostPlanFile(String text) {
                 if (!entry.hashOwnSection().equals(index.partSha256().get(document.host()))) {
                     throw new IOException("the host's part of the plan does not match its digest");
                 }
+                document.masked().orElse(List.of()).forEach(OutputPolicy.current()::addStoredSecret);
                 parts.computeIfAbsent(document.host(), _ -> new ArrayList<>()).add(document.part());
             }
         }
