@@ -4,7 +4,6 @@ import com.google.common.net.HostAndPort;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SuggestedCommand;
-import dev.runbook.cli.discovery.RepeatedCommand;
 import dev.runbook.cli.inventory.ClusterSession;
 import dev.runbook.cli.options.ConfirmOptions;
 import dev.runbook.cli.options.OptionValues;
@@ -36,16 +35,13 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** The options and the steps that the commands share which write objects through an API server. */
 final class ApiWriteOptions {
@@ -56,10 +52,6 @@ final class ApiWriteOptions {
     private boolean usesSuperAdmin;
 
     private final Set<UndeleteRisk> risks = EnumSet.noneOf(UndeleteRisk.class);
-
-    @Spec(Spec.Target.MIXEE)
-    @Nullable
-    CommandSpec command;
 
     @Option(
             names = "--allow",
@@ -234,11 +226,9 @@ final class ApiWriteOptions {
         risks.add(risk);
     }
 
-    private List<Problem> explainRisks(Terminal terminal) {
-        var accepting = SuggestedCommand.of(
-                        RepeatedCommand.listArguments(terminal.environment(), Objects.requireNonNull(command)))
-                .with("--allow", risks.stream().map(UndeleteRisk::code).collect(Collectors.joining(",")))
-                .withConnectionOptions();
+    private List<Problem> explainRisks() {
+        var accepting = SuggestedCommand.repeatWith()
+                .with("--allow", risks.stream().map(UndeleteRisk::code).collect(Collectors.joining(",")));
         var hint = "read the warnings above. If the plan is right, run " + accepting.inBackticks();
         return risks.stream()
                 .map(risk -> Problem.onCommandLine(risk.code(), risk.summary(), hint))
@@ -277,7 +267,7 @@ final class ApiWriteOptions {
             risks.remove(UndeleteRisk.UNMATCHED_EXCLUDE);
         }
         if (confirm.assumeYes && !dryRun && !risks.isEmpty()) {
-            terminal.printProblems(explainRisks(terminal));
+            terminal.printProblems(explainRisks());
             terminal.println("Nothing was changed.");
             return ExitCode.PREFLIGHT;
         }
