@@ -55,7 +55,7 @@ public record RepeatedCommand(CommandEnvironment environment, CommandSpec comman
     /** The runbook may not be loaded yet, so its secret inputs are unknown. The shipped runbooks have none. */
     private String maskPossibleSecret(String input) {
         boolean isShipped = Mixins.find(command, RunbookTargetOptions.class)
-                .flatMap(RunbookTargetOptions::findShippedRunbook)
+                .filter(RunbookTargetOptions::isShipped)
                 .isPresent();
         if (input.startsWith("@")
                 || input.matches(

@@ -99,6 +99,20 @@ public final class RunbookTargetOptions {
         return Optional.ofNullable(runbook).flatMap(this::findShippedRunbook);
     }
 
+    /** Returns whether the command names a shipped runbook, by its name or by its path. */
+    public boolean isShipped() {
+        var directory = new ShippedFileLocator(environment)
+                .runbookDirectory()
+                .toAbsolutePath()
+                .normalize();
+        return runbook != null
+                && directory.equals(environment
+                        .resolve(runbook())
+                        .toAbsolutePath()
+                        .normalize()
+                        .getParent());
+    }
+
     private Optional<Path> findShippedRunbook(Path name) {
         var shipped = new ShippedFileLocator(environment).findRunbook(name);
         if (shipped.isPresent() && Files.isRegularFile(environment.resolve(name))) {

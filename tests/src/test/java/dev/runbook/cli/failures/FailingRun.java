@@ -22,8 +22,8 @@ import java.util.regex.Pattern;
  */
 final class FailingRun implements AutoCloseable {
     /** Matches the hosts, the first argument and the step of a command whose outcome is unknown. */
-    private static final Pattern UNKNOWN_OUTCOME =
-            Pattern.compile("(?m)^ +([a-c, ]+): may have run .*?(?:task|load) (\\S+?)[ `].*\\[task .*, (\\d+):[a-c]]");
+    private static final Pattern UNKNOWN_OUTCOME = Pattern.compile(
+            "(?m)^ +([a-c, ]+): may have run (?:.*?(?:task|load) (\\S+?)[ `])?.*\\[task \"([^\"]+)\".*, (\\d+):[a-c]]");
 
     /** A last play, which no failing run reaches. Its tasks manage and read the files that the operator writes. */
     private static final String LAST_PLAY = """
@@ -228,8 +228,10 @@ final class FailingRun implements AutoCloseable {
         var answers = new ArrayList<String>();
         for (var question : UNKNOWN_OUTCOME.matcher(result.stdout()).results().toList()) {
             for (var host : question.group(1).split(", ", -1)) {
-                boolean isDone = hosts.readCommands().contains(host + ":" + question.group(2));
-                answers.add((isDone ? "--assume-done=" : "--assume-not-done=") + question.group(3) + ":" + host);
+                // Without a terminal, the question omits the text of a command, which logs the name of its task.
+                var name = question.group(question.group(2) == null ? 3 : 2);
+                boolean isDone = hosts.readCommands().contains(host + ":" + name);
+                answers.add((isDone ? "--assume-done=" : "--assume-not-done=") + question.group(4) + ":" + host);
             }
         }
         if (answers.isEmpty()) {

@@ -113,9 +113,11 @@ public final class OperatorShell {
         }
     }
 
-    /** Adds {@code -y} to a command that would ask for confirmation. */
+    /** Adds {@code -y} to a command that would ask for confirmation. A repeated command may have it already. */
     public static String addConfirmation(String commandLine) {
-        return ASKS_FOR_CONFIRMATION.matcher(commandLine).replaceFirst("$0 -y");
+        return List.of(commandLine.split(" ", -1)).contains("-y")
+                ? commandLine
+                : ASKS_FOR_CONFIRMATION.matcher(commandLine).replaceFirst("$0 -y");
     }
 
     public String replacePlaceholders(String commandLine) {
