@@ -229,7 +229,9 @@ final class FailingRun implements AutoCloseable {
         for (var question : UNKNOWN_OUTCOME.matcher(result.stdout()).results().toList()) {
             for (var host : question.group(1).split(", ", -1)) {
                 // Without a terminal, the question omits the text of a command, which logs the name of its task.
-                var name = question.group(question.group(2) == null ? 3 : 2);
+                var name = question.group(2) == null
+                        ? question.group(3).replace("reload-balancer", "proxy")
+                        : question.group(2);
                 boolean isDone = hosts.readCommands().contains(host + ":" + name);
                 answers.add((isDone ? "--assume-done=" : "--assume-not-done=") + question.group(4) + ":" + host);
             }

@@ -179,7 +179,8 @@ class RecoveryOnHostTest {
         members.awaitHealthy();
         var nodes = members.fleet().nodes();
         run(survivor, CTL + "put other old");
-        run(nodes.getLast(), "until " + CTL + "get other --consistency=s | grep -q old; do sleep 0.1; done; " + KILL);
+        // Only a write in its database file shows that the stale member has the same history.
+        run(nodes.getLast(), "until grep -aq other " + DATA + "/member/snap/db; do sleep 0.1; done; sleep 1; " + KILL);
         acknowledged.add("acknowledged-0");
         run(
                 survivor,
