@@ -41,7 +41,7 @@ class InvocationOptionsTest {
 
     @Test
     void printsNamesDiffsAndCommandOutputUnaltered() {
-        var result = shell.runFailing("runbook apply test.yml --summary summary.md " + OPTIONS);
+        var result = shell.runFailing("runbook apply test.yml --diff --summary summary.md " + OPTIONS);
 
         assertThat(result.stdout() + result.stderr())
                 .contains("Name: " + DATA, "Content: " + DATA, "Output: " + DATA)

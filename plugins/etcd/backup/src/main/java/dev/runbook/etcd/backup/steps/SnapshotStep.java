@@ -194,6 +194,14 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
             return planWithoutReachableMember(parameters, context);
         }
         var first = sources.getFirst();
+        // The snapshot of a member without a database never ends. The pre-flight checks guard the writes of that
+        // member.
+        if (parameters.ifPossible()
+                && sources.stream()
+                        .allMatch(source -> context.cluster().of(source.host()).isRunningWithoutDatabase())) {
+            return skipSnapshot(
+                    "NO SNAPSHOT IS SAVED: the member on " + first.host() + " runs on a deleted database", List.of());
+        }
         // If the members form two clusters, each cluster needs a snapshot. Both are downloaded to the controller.
         boolean keepsOnHost = !context.snapshots().remoteOnlyBackups().isEmpty()
                 && parameters.to().isEmpty()
