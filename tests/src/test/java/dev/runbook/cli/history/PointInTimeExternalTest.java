@@ -55,7 +55,7 @@ class PointInTimeExternalTest {
         shell.writeFile(
                 "store.yml",
                 "hosts: etcd\nsteps:\n  - snapshot: {to: '"
-                        + directory.resolve("store").toUri() + "'}\n");
+                        + directory.resolve("store").toUri() + "', allow: [backup-not-encrypted]}\n");
         shell.run("runbook apply store.yml HOSTS");
         fleet.putKey("point/after-backup", "canary-value");
         long beforeDeletion = cluster.revision();
