@@ -6,7 +6,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 
-/** Tells the output about plain values that are named like secrets. Templates and hosts still get the real values. */
+/** Registers the plain values that are named like secrets, so that the output masks them. Templates and hosts still get the real values. */
 public final class SecretNames {
     /** The fields of a registered result that hold what the task has read. */
     private static final List<String> RESULT_FIELDS = List.of("stdout", "content", "user_input");

@@ -59,7 +59,7 @@ public final class StoredLog {
     /** Begins the name of an empty object. The rest is the second in which a shipper found keys that no backup had. */
     private static final String MISSING_KEYS = LogPiece.DIRECTORY + "missing-keys-";
 
-    /** Begins the name of an empty object. The rest identifies a history whose last entry the cluster has replaced. */
+    /** The name prefix of an empty marker object, which records that the cluster has overwritten the last shipped entry of a history. */
     private static final String DIVERGED = LogPiece.DIRECTORY + "diverged-";
 
     /**
@@ -249,7 +249,7 @@ public final class StoredLog {
                 .orElse(LoggedWrites.NONE);
     }
 
-    /** Returns whether the cluster is known to lack a piece after a backup, whatever its revision is now. */
+    /** Returns whether the cluster is known to have lost the entries of a log piece, even if it has since passed their revision. */
     boolean isLost(LogPiece piece, Backup backup) {
         return hasDiverged(piece.history()) || precedesOpenLoss(backup);
     }
