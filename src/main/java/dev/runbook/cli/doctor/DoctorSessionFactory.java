@@ -26,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /** Opens a {@link DoctorSession} for the options of a command. */
@@ -77,7 +78,8 @@ final class DoctorSessionFactory {
                 localRuns,
                 nodes.isSimulated() ? List::of : otherRecords,
                 clock,
-                new ExaminationSchedule(System::nanoTime));
+                new ExaminationSchedule(System::nanoTime),
+                new ConcurrentHashMap<>());
         Supplier<ShellCommandBuilder> commands = () -> new ShellCommandBuilder(
                 Invocation.current(),
                 sshOptions,

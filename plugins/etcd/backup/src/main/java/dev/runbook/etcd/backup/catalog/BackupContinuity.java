@@ -74,7 +74,7 @@ public final class BackupContinuity {
         // Each query makes the member hash its database.
         var answers = new HashMap<DataFingerprint, DataFingerprint>();
         UnaryOperator<DataFingerprint> member = earlier -> answers.computeIfAbsent(earlier, query);
-        var loss = previous.map(backup -> losses.assess(snapshot, backup, logged.apply(backup), member))
+        var loss = previous.map(backup -> losses.assess(snapshot, backup, logged, member))
                 .orElse(BackupManifest.Loss.NONE);
         var uncontinued = Stream.concat(loss.open().stream(), compareWithMember(snapshot.members(), member).stream());
         return snapshot.withComparison(uncontinued.distinct().toList(), loss);

@@ -20,7 +20,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -278,13 +277,7 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
             var own = StoredLog.read(store, backup, signers, Instant.now());
             // Only the other manifests show a loss, or that a later history is of an obsolete side.
             var log = own.findLastPieceAfter(backup).isEmpty() ? own : StoredLog.read(store, signers, Instant.now());
-            return log.findLastPieceAfter(backup)
-                    .map(piece -> new EndOfLog(
-                            piece.history().clusterId(),
-                            piece.end().index(),
-                            piece.revision(),
-                            piece.time().truncatedTo(ChronoUnit.SECONDS),
-                            log.isLost(piece, backup)));
+            return log.findLastPieceAfter(backup).map(piece -> piece.toEndOfLog(log.isLost(piece, backup)));
         }
     }
 

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -46,7 +47,7 @@ public final class BackupLosses {
                         assess(
                                 snapshot,
                                 chain.get(index + 1),
-                                StoredLog.LoggedWrites.NONE,
+                                _ -> StoredLog.LoggedWrites.NONE,
                                 _ -> snapshot.fingerprint()));
             }
         }
@@ -136,10 +137,15 @@ public final class BackupLosses {
      * Returns the record for a snapshot.
      *
      * @param previous the backup that the snapshot must continue
-     * @param log the writes in the shipped log after that backup
+     * @param logs returns the writes in the shipped log after a backup
      * @param member returns the evidence about the snapshot's data that is comparable with an earlier backup
      */
-    Loss assess(Snapshot later, Backup previous, StoredLog.LoggedWrites log, UnaryOperator<DataFingerprint> member) {
+    Loss assess(
+            Snapshot later,
+            Backup previous,
+            Function<Backup, StoredLog.LoggedWrites> logs,
+            UnaryOperator<DataFingerprint> member) {
+        var log = logs.apply(previous);
         var known = findLoss(previous);
         var before = listOpen(previous);
         var open = new ArrayList<>(before);
@@ -171,6 +177,19 @@ public final class BackupLosses {
         if (hasLoggedWrites) {
             logged.put(previous.name().baseName(), log.revision());
         }
+        // A shipper that was down finds a divergence only after other backups may have been taken.
+        chain.stream()
+                .filter(backup ->
+                        logs.apply(backup).diverged() && logs.apply(backup).revision() > Math.max(1, backup.revision()))
+                .findFirst()
+                .filter(backup -> !backup.equals(previous) && !backup.isLossAccepted())
+                .filter(backup -> Stream.of(known.open(), known.ended())
+                        .noneMatch(names -> names.contains(backup.name().baseName())))
+                .filter(backup -> getSnapshot(backup).clusterId().equals(later.clusterId()))
+                .ifPresent(backup -> {
+                    open.add(backup);
+                    logged.put(backup.name().baseName(), logs.apply(backup).revision());
+                });
         logged.keySet().retainAll(listNames(open.stream()));
         var ended = Stream.concat(select(all, known.open()), select(all, known.ended()))
                 .filter(backup -> !open.contains(backup));

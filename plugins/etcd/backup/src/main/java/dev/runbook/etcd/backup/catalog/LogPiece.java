@@ -6,6 +6,7 @@ import dev.runbook.engine.crypto.BackupCryptoException;
 import dev.runbook.engine.crypto.DecodingStreams;
 import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.backup.StreamDigest;
+import dev.runbook.etcd.cluster.snapshot.BackupResolver.EndOfLog;
 import dev.runbook.etcd.core.bbolt.CorruptPageException;
 import dev.runbook.etcd.core.store.ProtobufView;
 import dev.runbook.etcd.core.wal.CommittedEntryReader;
@@ -19,6 +20,7 @@ import java.io.OutputStream;
 import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.Locale;
 import java.util.Optional;
@@ -120,6 +122,16 @@ public record LogPiece(
                         fields.group(11) != null))
                 .filter(piece ->
                         piece.start.index() <= piece.end.index() && piece.name().equals(name));
+    }
+
+    EndOfLog toEndOfLog(boolean lost) {
+        return new EndOfLog(
+                history.clusterId(),
+                end.index(),
+                end.fingerprint(),
+                revision,
+                time.truncatedTo(ChronoUnit.SECONDS),
+                lost);
     }
 
     public static String abbreviateHash(StreamDigest digest) {

@@ -11,6 +11,7 @@ import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.backup.store.StoredObject;
 import dev.runbook.etcd.cluster.archive.RecoverableWindow;
 import dev.runbook.etcd.cluster.archive.Timeline;
+import dev.runbook.etcd.cluster.snapshot.BackupResolver.EndOfLog;
 import dev.runbook.etcd.core.wal.LogGapException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -66,7 +67,8 @@ public final class StoredLog {
      * The writes that the log has after a backup.
      *
      * @param revision the last revision, or 0 without a log
-     * @param diverged whether a shipper has found that the cluster has other entries instead
+     * @param diverged whether a shipper has found that the cluster has other entries instead, and has not begun the
+     *     next history yet
      */
     public record LoggedWrites(long revision, boolean diverged) {
         public static final LoggedWrites NONE = new LoggedWrites(0, false);
@@ -245,13 +247,22 @@ public final class StoredLog {
         return findPeriod(backup)
                 .map(period -> new LoggedWrites(
                         period.window().lastRevision(),
-                        listHistoriesOf(backup).stream().anyMatch(this::hasDiverged)))
+                        listHistoriesOf(backup).stream().anyMatch(this::hasDiverged)
+                                && findHistoryAfter(backup).isEmpty()))
                 .orElse(LoggedWrites.NONE);
     }
 
     /** Returns whether the cluster is known to have lost the entries of a log piece, even if it has since passed their revision. */
     boolean isLost(LogPiece piece, Backup backup) {
         return hasDiverged(piece.history()) || precedesOpenLoss(backup);
+    }
+
+    /** Returns the last shipped entry of the history that a backup belongs to. */
+    public Optional<EndOfLog> findEndOfHistory(Backup backup) {
+        return Optional.of(listPiecesOf(backup))
+                .filter(pieces -> !pieces.isEmpty())
+                .map(StoredLog::findLast)
+                .map(piece -> piece.toEndOfLog(hasDiverged(piece.history())));
     }
 
     /** Returns the last piece, usable or not, if it has entries that a backup lacks. */

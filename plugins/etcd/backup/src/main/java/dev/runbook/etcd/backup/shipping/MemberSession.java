@@ -53,6 +53,10 @@ final class MemberSession implements AutoCloseable {
         if (!status.clusterId().equals(published.history().clusterId())) {
             throw new LogGapException("the member belongs to another cluster");
         }
+        if (status.raftAppliedIndex() < published.position().index()) {
+            throw new LogGapException.DivergedException("the member's log ends before the shipped entry "
+                    + published.position().index());
+        }
         boolean hasLaterEntries = follower.readTo(status, appender::append);
         if (isFirst
                 || appender.hasNewEntries()

@@ -42,7 +42,7 @@ class BackupLossesTest {
     private Instant time = SampleBackups.NOW.minus(Duration.ofDays(2));
     private boolean canList = true;
     private long loggedRevision;
-    private boolean isDiverged;
+    private boolean readsLog;
 
     BackupLossesTest(@TempDir Path directory) throws Exception {
         store = new FileSystemBackupStore(directory.resolve("prod"));
@@ -109,7 +109,10 @@ class BackupLossesTest {
                 canList
                         ? continuity.compare(
                                 snapshot,
-                                _ -> new StoredLog.LoggedWrites(loggedRevision, isDiverged),
+                                readsLog
+                                        ? StoredLog.read(store, Optional.empty(), SampleBackups.NOW)
+                                                ::describeWritesAfter
+                                        : _ -> new StoredLog.LoggedWrites(loggedRevision, false),
                                 _ -> snapshot.fingerprint())
                         : snapshot));
         for (var host : hosts) {
@@ -335,10 +338,31 @@ class BackupLossesTest {
 
         var log = StoredLog.read(store, Optional.empty(), SampleBackups.NOW);
         assertThat(log.isLost(piece, good)).isTrue();
-        isDiverged = log.describeWritesAfter(good).diverged();
-        loggedRevision = log.describeWritesAfter(good).revision();
+        readsLog = true;
         backUp(GOOD.at(70, 10L, 50L, 70L));
         assertThat(listOpenLosses()).extracting(Backup::name).containsExactly(good.name());
+    }
+
+    @Test
+    void findsDivergenceThatShipperRecordsAfterAnotherBackup() throws Exception {
+        var good = backUp(GOOD);
+        var piece = ship(good, 60);
+        readsLog = true;
+        var overtaken = GOOD.at(70, 10L, 50L, 70L);
+        backUp(overtaken);
+        assertThat(listOpenLosses()).isEmpty();
+
+        StoredLog.read(store, Optional.empty(), SampleBackups.NOW).recordDivergence(store, piece.history());
+        backUp(overtaken);
+        assertThat(listOpenLosses()).extracting(Backup::name).containsExactly(good);
+        assertThat(readCluster().findLossOfNewestBackup("").orElseThrow().logged())
+                .containsEntry(good.baseName(), 60L);
+
+        accept();
+        for (int backup = 0; backup < 2; backup++) {
+            backUp(overtaken);
+            assertThat(listOpenLosses()).isEmpty();
+        }
     }
 
     /** Begins a history with a backup. */

@@ -5,6 +5,7 @@ import dev.runbook.api.step.RemoteFileResolver;
 import dev.runbook.etcd.cluster.lineage.Lineage;
 import dev.runbook.etcd.core.history.RecoveryTarget;
 import dev.runbook.etcd.core.history.ShippedLog;
+import dev.runbook.etcd.core.wal.RaftEntry;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -99,9 +100,14 @@ public interface BackupResolver {
     /**
      * The last entry of a shipped log, with a revision and a time that it has reached.
      *
+     * @param fingerprint see {@link RaftEntry#computeFingerprint}
      * @param lost whether the store shows that the cluster lacks the entry, even if it has passed the revision since
      */
-    record EndOfLog(String clusterId, long index, long revision, Instant time, boolean lost) {}
+    record EndOfLog(String clusterId, long index, long fingerprint, long revision, Instant time, boolean lost) {
+        public EndOfLog asLost() {
+            return new EndOfLog(clusterId, index, fingerprint, revision, time, true);
+        }
+    }
 
     /** Returns how far the names in the store show its log to go, or empty if the log has no entry after the backup. */
     default Optional<EndOfLog> findEndOfLogAfter(Path local) throws IOException {

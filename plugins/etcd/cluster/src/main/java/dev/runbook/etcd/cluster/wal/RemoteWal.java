@@ -7,6 +7,7 @@ import dev.runbook.engine.runtime.facts.CachingHostQueryClient;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.shell.RemoteShellNode;
 import dev.runbook.etcd.cluster.facts.gather.MemberDataFactCollector;
+import dev.runbook.etcd.cluster.snapshot.BackupResolver;
 import dev.runbook.etcd.core.bbolt.CorruptPageException;
 import dev.runbook.etcd.core.history.LogClock;
 import dev.runbook.etcd.core.history.MemberLog;
@@ -105,6 +106,40 @@ public final class RemoteWal implements MemberLog.Reader {
         } catch (NodeUnreachableException | IOException e) {
             hasFailedRead = true;
             throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    /** Whether a log has an entry. */
+    public enum Presence {
+        PRESENT,
+        /** The member has committed another entry under that index. */
+        REPLACED,
+        /** The log is unreadable, ends earlier, or has been purged. */
+        UNKNOWN
+    }
+
+    /** Looks for the last shipped entry. A revision cannot show that entry, because reverted disks repeat the revisions. */
+    public Presence findEntry(BackupResolver.EndOfLog end) {
+        long index = end.index();
+        try {
+            if (listSegments().stream()
+                    .noneMatch(name ->
+                            MemberDataFactCollector.parseIndex(MemberDataFactCollector.SEGMENT, name) <= index)) {
+                return Presence.UNKNOWN;
+            }
+            var log = readFrom(index, 0);
+            var span = log.findSpanAfter(index).filter(entries -> entries.firstIndex() <= index);
+            if (span.isEmpty()
+                    || end.fingerprint() == 0
+                    || !Long.toHexString(log.clusterId()).equals(end.clusterId())) {
+                return Presence.UNKNOWN;
+            }
+            if (span.get().getRaftEntry(index).computeFingerprint() == end.fingerprint()) {
+                return Presence.PRESENT;
+            }
+            return index <= log.committedIndex() ? Presence.REPLACED : Presence.UNKNOWN;
+        } catch (IOException | NodeUnreachableException | CorruptPageException _) {
+            return Presence.UNKNOWN;
         }
     }
 

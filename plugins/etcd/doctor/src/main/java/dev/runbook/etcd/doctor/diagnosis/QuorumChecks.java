@@ -353,20 +353,26 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 downtime + "; writes after " + backup.taken().truncatedTo(ChronoUnit.SECONDS) + " are lost");
     }
 
-    /** The log ends at a revision, because {@code until=latest} would mean the history that began after the loss. */
     private NextStep buildRestoreAfterLossStep(LatestBackup backup) {
-        return backup.shipped()
-                .flatMap(LatestBackup.ShippedPeriods::continuation)
-                .filter(window -> window.lastRevision() > backup.revision())
+        return backup.findLoggedWrites()
                 .map(window -> NextStep.createRestoreStep(
                         "To keep the data of the backup and of the shipped log after it, restore both.",
-                        List.of(formatRestore(backup, "until=" + window.lastRevision())),
+                        List.of(formatRestoreWithLog(backup)),
                         SHORT_DOWNTIME + "; writes after " + window.end() + " are lost"))
                 .orElseGet(
                         () -> buildRestoreStep("To keep the data of the backup, restore it.", backup, SHORT_DOWNTIME));
     }
 
-    String formatRestore(LatestBackup backup, String... otherInputs) {
+    /** The log ends at a revision, because {@code until=latest} would mean the history that began after the loss. */
+    String formatRestoreWithLog(LatestBackup backup) {
+        return formatRestore(
+                backup,
+                backup.findLoggedWrites().stream()
+                        .map(window -> "until=" + window.lastRevision())
+                        .toArray(String[]::new));
+    }
+
+    private String formatRestore(LatestBackup backup, String... otherInputs) {
         var inputs = new ArrayList<>(List.of(otherInputs));
         inputs.addFirst("snapshot=" + backup.location());
         var command = commands.formatApply("restore", inputs.toArray(String[]::new));

@@ -184,9 +184,13 @@ record SeparatedHostChecks(ClusterView cluster, ShellCommandBuilder commands) {
         }
         findBackupWithOtherWrites()
                 .ifPresent(backup -> steps.add(buildStep(
-                        "To keep the data of the backup, restore it.",
-                        new QuorumChecks(cluster, commands).formatRestore(backup),
-                        "writes that the backup lacks are lost")));
+                        backup.findLoggedWrites().isPresent()
+                                ? "To keep the data of the backup and of the shipped log after it, restore both."
+                                : "To keep the data of the backup, restore it.",
+                        new QuorumChecks(cluster, commands).formatRestoreWithLog(backup),
+                        backup.findLoggedWrites()
+                                .map(window -> "writes after " + window.end() + " are lost")
+                                .orElse("writes that the backup lacks are lost"))));
         return steps;
     }
 

@@ -25,6 +25,8 @@ import dev.runbook.etcd.cluster.lineage.Lineage;
 import dev.runbook.etcd.cluster.model.EtcdAlarms;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.cluster.probes.PeerPortOpenProbe;
+import dev.runbook.etcd.cluster.snapshot.BackupResolver;
+import dev.runbook.etcd.cluster.wal.RemoteWal;
 import dev.runbook.etcd.operations.certificates.CertificateFileCollector;
 import java.time.Clock;
 import java.time.Duration;
@@ -58,7 +60,8 @@ public record EvidenceCollector(
         LocalRunRecords localRuns,
         Supplier<List<Lineage>> otherRecords,
         Clock clock,
-        ExaminationSchedule schedule) {
+        ExaminationSchedule schedule,
+        Map<BackupResolver.EndOfLog, RemoteWal.Presence> shippedEntries) {
     private static final Set<String> CONNECTION_CODES = Set.of(
             "unreachable",
             FactCollector.UNKNOWN_HOST_KEY,
@@ -268,8 +271,22 @@ public record EvidenceCollector(
      */
     public Evidence compareCopies(Evidence evidence, List<LatestBackup> backups, Optional<MemberComparison> earlier) {
         var reader = new RunningClusterReader(nodes, evidence.facts());
-        var backup = LatestBackup.select(backups, reader);
+        var backup = LatestBackup.select(backups, reader, end -> isReplaced(end, evidence.facts()));
         return evidence.withCopies(earlier.orElseGet(reader::compareMembers), backup);
+    }
+
+    /** Remembers the result, because a watch must not download the leader's log in each round. */
+    private boolean isReplaced(BackupResolver.EndOfLog end, ClusterFacts facts) {
+        return facts.listServingHosts().stream()
+                .filter(host -> host.isLeader()
+                        && host.memberStatus().orElseThrow().clusterId().equals(end.clusterId()))
+                .anyMatch(host -> shippedEntries.computeIfAbsent(
+                                end,
+                                _ -> new RemoteWal(
+                                                nodes.node(host.host()),
+                                                host.member().orElseThrow().walPath())
+                                        .findEntry(end))
+                        == RemoteWal.Presence.REPLACED);
     }
 
     private static Problem describeLostHost(String name, NodeUnreachableException failure) {

@@ -16,6 +16,7 @@ import dev.runbook.etcd.cluster.datadir.RecoverySource;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.gather.RunningClusterReader;
 import dev.runbook.etcd.cluster.lineage.Lineage;
+import dev.runbook.etcd.cluster.snapshot.BackupResolver.EndOfLog;
 import dev.runbook.etcd.core.copies.DataFingerprint;
 import dev.runbook.etcd.core.copies.DataRelation;
 import java.io.IOException;
@@ -26,6 +27,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The backup from which a cluster would be restored.
@@ -49,9 +51,13 @@ public record LatestBackup(
      *
      * @param windows all periods, oldest first
      * @param continuation the period that begins with this backup
+     * @param end the last entry of the backup's history, unless a restore has replaced that history on purpose
      */
     public record ShippedPeriods(
-            List<RecoverableWindow> windows, Optional<RecoverableWindow> continuation, List<String> warnings) {}
+            List<RecoverableWindow> windows,
+            Optional<RecoverableWindow> continuation,
+            List<String> warnings,
+            Optional<EndOfLog> end) {}
 
     /** Selects the backup from before an open loss without asking, because only that backup shows the loss. */
     private record BeforeLoss(SideEvidence operator) implements SideEvidence {
@@ -130,7 +136,8 @@ public record LatestBackup(
         var periods = new ShippedPeriods(
                 log.listPeriods().stream().map(StoredLog.Period::window).toList(),
                 log.findPeriod(backup).map(StoredLog.Period::window),
-                log.listWarnings());
+                log.listWarnings(),
+                log.findEndOfHistory(backup));
         return log.isEmpty()
                 ? this
                 : new LatestBackup(location, taken, data, cluster, peerUrls, keyOptions, Optional.of(periods));
@@ -145,24 +152,61 @@ public record LatestBackup(
     }
 
     public boolean isMissingFromCluster() {
-        return cluster.filter(running -> BackupContinuity.hasLost(running, data))
-                .isPresent();
+        return isLogMissingFromCluster()
+                || cluster.filter(running -> BackupContinuity.hasLost(running, data))
+                        .isPresent();
+    }
+
+    /** Returns the period after this backup, if the shipped log has writes that the backup lacks. */
+    public Optional<RecoverableWindow> findLoggedWrites() {
+        return shipped.flatMap(ShippedPeriods::continuation)
+                .filter(window -> window.lastRevision() > Math.max(1, revision()));
+    }
+
+    private boolean isLogMissingFromCluster() {
+        return findLoggedWrites().isPresent()
+                && cluster.filter(running -> !running.isRestoreAfter(data))
+                        .flatMap(running -> shipped.flatMap(ShippedPeriods::end)
+                                .filter(end -> end.lost() || end.revision() > running.highestRevision()))
+                        .isPresent();
+    }
+
+    private LatestBackup compareLog(Lineage lineage, Predicate<EndOfLog> isReplaced) {
+        var end = findLoggedWrites()
+                .flatMap(_ -> shipped)
+                .flatMap(ShippedPeriods::end)
+                .filter(last -> !lineage.isReplaced(last.clusterId()))
+                .map(last -> last.lost() || isReplaced.test(last) ? last.asLost() : last);
+        return new LatestBackup(
+                location,
+                taken,
+                data,
+                cluster,
+                peerUrls,
+                keyOptions,
+                shipped.map(log -> new ShippedPeriods(log.windows(), log.continuation(), log.warnings(), end)));
     }
 
     /** Returns whether the cluster is behind the backup or has other writes, rather than being incomparable. */
     public boolean isCertainlyMissing() {
-        return cluster.filter(running -> data.isAheadOf(running) || running.compareWith(data) == DataRelation.DIVERGED)
-                .isPresent();
+        return isLogMissingFromCluster()
+                || cluster.filter(running ->
+                                data.isAheadOf(running) || running.compareWith(data) == DataRelation.DIVERGED)
+                        .isPresent();
     }
 
     /**
      * Compares backups with the running cluster, and returns the backup that a diagnosis must consider.
      *
      * @param candidates the latest backup, followed by the earlier backups whose writes it may lack
+     * @param isReplaced tests whether the cluster has committed another entry instead of a shipped one
      */
-    public static Optional<LatestBackup> select(List<LatestBackup> candidates, RunningClusterReader reader) {
+    public static Optional<LatestBackup> select(
+            List<LatestBackup> candidates, RunningClusterReader reader, Predicate<EndOfLog> isReplaced) {
+        var lineage = reader.facts().findCurrent().lineage();
         var backups = candidates.stream()
                 .map(backup -> backup.withCluster(reader.readFingerprint(backup.data)))
+                .map(backup -> backup.compareLog(lineage, isReplaced))
                 .toList();
         return backups.stream()
                 .filter(backup -> backup.isMissingFromCluster()
@@ -180,10 +224,15 @@ public record LatestBackup(
         return facts.members().stream().anyMatch(member -> !Collections.disjoint(member.peerUrls(), peerUrls));
     }
 
-    /** Describes the backup and its relation to the cluster in one sentence. */
+    /** Describes the backup and its relation to the cluster. */
     public String describe() {
         return "The backup " + location + " is at revision " + revision()
                 + cluster.map(running -> ", and the running members are " + DataConflict.describe(running, data))
+                        .orElse("")
+                + findLoggedWrites()
+                        .filter(_ -> isLogMissingFromCluster())
+                        .map(window -> ". The shipped log after that backup has writes up to revision "
+                                + window.lastRevision() + " that the members lack")
                         .orElse("")
                 + ".";
     }

@@ -4,13 +4,9 @@ import static dev.runbook.etcd.doctor.diagnosis.SampleCluster.external;
 import static dev.runbook.etcd.doctor.diagnosis.SampleCluster.stacked;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.etcd.cluster.archive.RecoverableWindow;
-import dev.runbook.etcd.cluster.archive.Timeline;
 import dev.runbook.etcd.cluster.facts.FactEdits;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
 import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
-import dev.runbook.etcd.doctor.evidence.LatestBackup;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -80,16 +76,20 @@ class DataLossAdviceTest {
                 .isEmpty();
     }
 
-    @Test
-    void includesShippedLogInRestoreAfterLoss() {
-        var window = new RecoverableWindow(90_000, 90_500, Instant.EPOCH, Instant.EPOCH, "c1", Timeline.Standing.OTHER);
-        var shipped = new LatestBackup.ShippedPeriods(List.of(window), Optional.of(window), List.of());
-
+    @ParameterizedTest
+    @CsvSource({"90000, 90500, false", "100, 90500, false", "100, 200, true"})
+    void includesShippedLogInRestoreAfterLoss(long backup, long logged, boolean diverged) {
         assertThat(listLosingSteps(
-                        stacked().addBackup(90_000, Optional.of(shipped)).diagnose()))
+                        stacked().addBackupWithLog(backup, logged, diverged).diagnose()))
                 .singleElement()
                 .asString()
-                .contains("-e snapshot=s3://bucket/prod/latest -e until=90500", "--identity key.txt");
+                .contains("-e snapshot=s3://bucket/prod/latest -e until=" + logged, "--identity key.txt");
+    }
+
+    @Test
+    void acceptsClusterThatHasPassedShippedLog() {
+        assertThat(stacked().addBackupWithLog(100, 200, false).diagnose().causes())
+                .isEmpty();
     }
 
     @Test

@@ -70,6 +70,17 @@ class MembershipFaultsTest {
     }
 
     @Test
+    void offersShippedLogToHostsThatEachRestoredOnlyItsBackup() {
+        var cluster = separateTwoHosts().runAlone("etcd3", "c2", 500).setHash("etcd3", 7);
+
+        assertThat(listLastCommands(findOnlyCause(cluster.addBackupWithLog(500, 600, false), CauseKind.SPLIT_CLUSTER)))
+                .hasSize(4)
+                .last()
+                .asString()
+                .contains("-e snapshot=s3://bucket/prod/latest -e until=600");
+    }
+
+    @Test
     void offersOriginalDataOfHostThatWasNotRestored() {
         var cause = findOnlyCause(separateTwoHosts().stopMember("etcd3"), CauseKind.SPLIT_CLUSTER);
 

@@ -12,6 +12,8 @@ import dev.runbook.api.model.Problem.ProblemSubject.ConnectionSubject;
 import dev.runbook.api.model.SuggestedCommand.Invocation;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig;
 import dev.runbook.engine.transport.NodeLockRequest;
+import dev.runbook.etcd.cluster.archive.RecoverableWindow;
+import dev.runbook.etcd.cluster.archive.Timeline;
 import dev.runbook.etcd.cluster.client.MemberComparison;
 import dev.runbook.etcd.cluster.configcheck.HostConfiguration;
 import dev.runbook.etcd.cluster.facts.CertificateFile;
@@ -29,6 +31,7 @@ import dev.runbook.etcd.cluster.health.HealthIndicator;
 import dev.runbook.etcd.cluster.health.MemberHealth;
 import dev.runbook.etcd.cluster.lineage.ClusterRecord;
 import dev.runbook.etcd.cluster.model.MemberDataFiles;
+import dev.runbook.etcd.cluster.snapshot.BackupResolver;
 import dev.runbook.etcd.cluster.wal.WalReach;
 import dev.runbook.etcd.core.copies.DataFingerprint;
 import dev.runbook.etcd.core.copies.SampledWrite;
@@ -42,6 +45,7 @@ import dev.runbook.etcd.doctor.evidence.MemberStorage;
 import dev.runbook.etcd.doctor.evidence.ServiceEvidence;
 import dev.runbook.etcd.doctor.evidence.ServiceObservation;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -533,7 +537,17 @@ final class SampleCluster {
         return addBackup(revision, Optional.empty());
     }
 
-    SampleCluster addBackup(long revision, Optional<LatestBackup.ShippedPeriods> shipped) {
+    SampleCluster addBackupWithLog(long revision, long loggedRevision, boolean diverged) {
+        var window = new RecoverableWindow(
+                revision, loggedRevision, Instant.EPOCH, Instant.EPOCH, "c1", Timeline.Standing.OTHER);
+        var end = new BackupResolver.EndOfLog("c1", loggedRevision, 1, loggedRevision, Instant.EPOCH, diverged);
+        return addBackup(
+                revision,
+                Optional.of(new LatestBackup.ShippedPeriods(
+                        List.of(window), Optional.of(window), List.of(), Optional.of(end))));
+    }
+
+    private SampleCluster addBackup(long revision, Optional<LatestBackup.ShippedPeriods> shipped) {
         backup = Optional.of(new LatestBackup(
                 "s3://bucket/prod/latest",
                 SampleFacts.NOW.minusSeconds(3600),

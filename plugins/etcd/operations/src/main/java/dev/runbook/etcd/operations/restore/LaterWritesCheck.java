@@ -1,18 +1,15 @@
 package dev.runbook.etcd.operations.restore;
 
-import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.engine.runtime.facts.FactProvider.FactSources;
 import dev.runbook.engine.runtime.facts.FactProvider.UnfulfilledRequestException;
-import dev.runbook.etcd.cluster.client.EtcdMemberClient;
-import dev.runbook.etcd.cluster.client.MemberUnreachableException;
 import dev.runbook.etcd.cluster.datadir.RecoverySource;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
-import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.snapshot.BackupResolver;
 import dev.runbook.etcd.cluster.snapshot.CachingSnapshotReader;
 import dev.runbook.etcd.cluster.snapshot.SnapshotReader;
+import dev.runbook.etcd.cluster.wal.RemoteWal;
 import dev.runbook.etcd.core.copies.DataFingerprint;
 import dev.runbook.etcd.core.copies.DataRelation;
 import java.io.IOException;
@@ -77,24 +74,15 @@ record LaterWritesCheck(ClusterFacts cluster, FactSources sources, Path snapshot
         }
     }
 
-    /** An erased cluster keeps its ID and may pass the revision again, so it must also share a write with the backup. */
     private boolean isOnRunningMember(BackupResolver.EndOfLog end) {
-        return !cluster.forSteps().historyOrNone().isUnrelatedToSnapshot()
-                && cluster.listServingHosts().stream()
-                        .filter(host ->
-                                host.memberStatus().orElseThrow().clusterId().equals(end.clusterId()))
-                        .anyMatch(host -> host.memberStatus().orElseThrow().revision() >= end.revision()
-                                || hasReached(host, end.revision()));
+        return cluster.listServingHosts().stream()
+                .filter(host -> host.memberStatus().orElseThrow().clusterId().equals(end.clusterId()))
+                .anyMatch(host ->
+                        hasEntry(host.host(), host.member().orElseThrow().walPath(), end));
     }
 
-    /** The shipper of a busy cluster has gone on since the facts were gathered. */
-    private boolean hasReached(HostFacts host, long revision) {
-        try (var member = EtcdMemberClient.open(
-                sources.fleet().node(host.host()), host.member().orElseThrow().access())) {
-            return member.readStatus().revision() >= revision;
-        } catch (NodeUnreachableException | MemberUnreachableException _) {
-            return false;
-        }
+    private boolean hasEntry(String host, String directory, BackupResolver.EndOfLog end) {
+        return new RemoteWal(sources.fleet().node(host), directory).findEntry(end) == RemoteWal.Presence.PRESENT;
     }
 
     private boolean isOnDisk(BackupResolver.EndOfLog end, DataFingerprint backup) {
@@ -103,7 +91,7 @@ record LaterWritesCheck(ClusterFacts cluster, FactSources sources, Path snapshot
                 .filter(directory -> directory.clusterId().equals(end.clusterId()))
                 .filter(directory -> directory.fingerprint().compareWith(backup) != DataRelation.DIVERGED)
                 .anyMatch(directory ->
-                        directory.data().index() >= end.index() && directory.highestRevision() >= end.revision());
+                        hasEntry(directory.host(), directory.data().files().walDirectory(), end));
     }
 
     private static Problem describe(String location, String name, String until, String summary) {

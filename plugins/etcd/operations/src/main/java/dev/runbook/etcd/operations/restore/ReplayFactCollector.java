@@ -10,6 +10,7 @@ import dev.runbook.engine.runtime.facts.FactProvider.UnfulfilledRequestException
 import dev.runbook.engine.runtime.text.ControlCharacterEscaper;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.backup.bundle.HostFileTarArchive;
+import dev.runbook.etcd.cluster.archive.ClusterArchive;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
@@ -112,7 +113,7 @@ final class ReplayFactCollector {
                             request.until(),
                             snapshots,
                             () -> files.remote().writePrivateFile("archived.db", new byte[0]));
-            checkSource(point.window(), request.until());
+            checkSource(point.window(), request.until(), logs);
             return prepareReplay(
                     point.snapshot(), point.origin().describe(), point.window(), point.index(), logs.failures());
         }
@@ -195,18 +196,7 @@ final class ReplayFactCollector {
 
             failures.addAll(shipped.get().failures());
         }
-        checkSource(window, request.until());
-        if (request.until() instanceof RecoveryTarget.Latest
-                && window.end() == ReplayWindow.End.UNCONFIRMED
-                && !logs.listUnreadLogs().isEmpty()) {
-            problems.add(Problem.onCommandLine(
-                    "data-unreadable",
-                    "the write-ahead log in " + String.join(", ", logs.listUnreadLogs())
-                            + " is unreadable, and may have writes after revision " + window.lastRevision(),
-                    "repair the disk and repeat the command. To accept the loss of such writes, run "
-                            + SuggestedCommand.repeatWith("until=" + window.lastRevision())
-                                    .inBackticks()));
-        }
+        checkSource(window, request.until(), logs);
         backups.recordReplay(files.resolvePath(request.to()).toAbsolutePath(), hostFiles);
         return prepareReplay(snapshot, snapshots.describeOrigin(snapshot), window, index, failures);
     }
@@ -251,7 +241,21 @@ final class ReplayFactCollector {
         return earlier.isEmpty() ? List.of(all.getLast()) : earlier;
     }
 
-    private void checkSource(ReplayWindow window, RecoveryTarget target) {
+    private void checkSource(ReplayWindow window, RecoveryTarget target, ClusterLogs logs) {
+        // The archived end of a member's log says nothing about the entries that the member has written since.
+        if (target instanceof RecoveryTarget.Latest
+                && (window.end() == ReplayWindow.End.UNCONFIRMED
+                        || window.source().directory().startsWith(ClusterArchive.DIRECTORY))
+                && !logs.listUnreadLogs().isEmpty()) {
+            problems.add(Problem.onCommandLine(
+                    "data-unreadable",
+                    "the write-ahead log in " + String.join(", ", logs.listUnreadLogs())
+                            + " is unreadable, and may have writes after revision " + window.lastRevision(),
+                    "repair the disk and repeat the command. To accept the loss of such writes, run "
+                            + SuggestedCommand.repeatWith("until=" + window.lastRevision())
+                                    .inBackticks()));
+        }
+
         if (window.source().copy().isPresent()) {
             problems.add(Problem.onCommandLine(
                             "log-was-replaced",
