@@ -394,7 +394,7 @@ class RepeatedReadsTest extends LocalShellsTestBase {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"changed_when: false", "changed_when: false, register: seen, failed_when: seen.rc != 0"})
+    @ValueSource(strings = {"changed_when: false", "changed_when: false, register: unused", "changed_when: false, register: seen, failed_when: seen.rc != 0"})
     void resumeRefusesACheckThatIsACommand(String keywords) throws Exception {
         var run = apply(PLAY + "  - {command: test ! -e DIR/data/new.yml, " + keywords + "}\n" + STOP
                         + "  - shell: echo >DIR/out")
@@ -404,6 +404,22 @@ class RepeatedReadsTest extends LocalShellsTestBase {
         assertThat(resume(run).toString()).contains("allow=read-not-repeated");
         assertThat(resumeAllowing(engine.findRun(run), "read-not-repeated"))
                 .isInstanceOf(RunOutcome.SuccessOutcome.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", ", register: unused"})
+    void resumeRepeatsAReadOnlyCheckThatAChangeHasFollowed(String keywords) throws Exception {
+        var run = apply(PLAY + "  - {command: {argv: [test, '!', -e, DIR/data/new.yml], read_only: true}" + keywords
+                        + "}\n" + STOP + "  - shell: echo >DIR/out")
+                .run();
+        Files.createFile(directory.resolve("ready"));
+        changeFiles();
+
+        assertThat(resume(run).toString()).contains("allow=read-changed");
+        assertThat(directory.resolve("out")).doesNotExist();
+
+        Files.delete(directory.resolve("data/new.yml"));
+        assertThat(resume(run)).isInstanceOf(RunOutcome.SuccessOutcome.class);
     }
 
     @ParameterizedTest

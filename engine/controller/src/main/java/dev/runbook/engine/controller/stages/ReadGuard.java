@@ -1,5 +1,7 @@
 package dev.runbook.engine.controller.stages;
 
+import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.model.Problem;
@@ -145,7 +147,8 @@ public final class ReadGuard {
             Runnable restoreSecrets) {
         try {
             var stored = read();
-            var refusal = check(stored, state, correction, replayed, options, restoreSecrets);
+            var refusal = check(stored, state, correction, replayed, options, restoreSecrets)
+                    .or(() -> findFailingCheck(state, options, restoreSecrets));
             if (refusal.isEmpty()) {
                 // The run goes on to change the hosts, so the answers of this stop no longer separate its changes.
                 write(Reevaluation.Stop.ofRunningRun(stored.planned()));
@@ -244,6 +247,41 @@ public final class ReadGuard {
                     .flatMap(read -> checkStep(read, remaining, hasMoved, state, options).stream())
                     .findFirst());
         }
+    }
+
+    /**
+     * Repeats the {@code read_only} commands that have passed before a change. The executor does not repeat them, because
+     * only the operator knows whether the run itself has made such a check fail.
+     */
+    private Optional<PlanChange> findFailingCheck(RunState state, ResumeOptions options, Runnable restoreSecrets) {
+        if (options.allows(AllowedProblems.READ_CHANGED)) {
+            return Optional.empty();
+        }
+        restoreSecrets.run();
+        for (var step : StaleCheckFinder.findChecksBeforeChange(state.plan().orElseThrow(), state)) {
+            for (var entry : step.actions().entrySet()) {
+                var commands = entry.getValue().stream()
+                        .filter(ReadGuard::isAuthorsCommand)
+                        .toList();
+                var node = tasks.fleet().nodes().get(entry.getKey());
+                if (node != null
+                        && node.executeReadOnlyActionsWithoutLock(commands).stream()
+                                .anyMatch(result -> !(result instanceof ActionResult.SuccessResult))) {
+                    return refuseChange(
+                            new PlanChange(entry.getKey(), "the check in " + step.describe() + " has begun to fail"),
+                            /* excludesOwnChanges= */ false,
+                            state,
+                            options);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean isAuthorsCommand(Action action) {
+        return action instanceof RunCommandAction command
+                && !command.isReadOfModule()
+                && command.options().filter(given -> given.request().isEmpty()).isPresent();
     }
 
     private static Set<TaskOrigin> listReadingTasks(

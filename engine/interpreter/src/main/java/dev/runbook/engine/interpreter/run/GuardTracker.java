@@ -1,5 +1,8 @@
 package dev.runbook.engine.interpreter.run;
 
+import java.util.Deque;
+import java.util.stream.Stream;
+import dev.runbook.engine.interpreter.model.PlayNode;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.interpreter.model.Task;
@@ -27,6 +30,9 @@ final class GuardTracker {
 
     /** The guards of the open includes, and of the tasks that could have ended the play. */
     private final Set<TaskOrigin> inherited = new HashSet<>();
+
+    /** The lists of tasks that are running, which are searched for the uses of a result. */
+    private final Deque<List<PlayNode>> openLists = new ArrayDeque<>();
 
     /** Returns the reads on which the conditions and the loop of a task rest. */
     Set<TaskOrigin> listGuards(Task task, TaskScope scope, boolean hasUnreadTasks) {
@@ -104,15 +110,52 @@ final class GuardTracker {
         }
     }
 
-    /** Returns whether a task may exist in order to fail, as a command does that changes nothing and has no result. */
-    private static boolean isCheck(Task task) {
+    /** Returns whether a task may exist only to fail the play, such as a command whose result no other task uses. */
+    private boolean isCheck(Task task) {
         if (task.findConstantCondition("ignore_errors").orElse(false)) {
             return false;
         }
         return task.find("failed_when").isPresent()
                 ? task.findConstantCondition("failed_when").orElse(true)
-                : task.findRegister().isEmpty()
-                        && !task.findConstantCondition("changed_when").orElse(true);
+                : (!task.findConstantCondition("changed_when").orElse(true)
+                                || (task.findRegister().isPresent() && hasArgument(task, "read_only")))
+                        && !hasUsedResult(task);
+    }
+
+    /** Searches the play and the open task files. A result that only a template or a later play uses counts as unused. */
+    private boolean hasUsedResult(Task task) {
+        var variable = task.findRegister().orElse(null);
+        if (variable == null) {
+            return false;
+        }
+        var name = Pattern.compile("\\b" + Pattern.quote(variable) + "\\b");
+        var own = task.own().streamScalars().map(YamlValue::position).toList();
+        return Stream.concat(task.parents().stream(), openLists.stream().flatMap(GuardTracker::streamTasks))
+                .flatMap(YamlValue::streamScalars)
+                .anyMatch(scalar -> scalar.text().contains(variable)
+                        && name.matcher(scalar.text()).find()
+                        && !own.contains(scalar.position()));
+    }
+
+    private static Stream<YamlValue.Mapping> streamTasks(List<PlayNode> nodes) {
+        return nodes.stream().flatMap(node -> switch (node) {
+            case PlayNode.Single(var task) -> Stream.concat(task.parents().stream().skip(1), Stream.of(task.own()));
+            case PlayNode.Block(var _, var tasks, var rescue, var always) ->
+                Stream.of(tasks, rescue, always).flatMap(GuardTracker::streamTasks);
+            case PlayNode.RoleRun role -> streamTasks(role.tasks());
+            case PlayNode.RunbookStep step -> streamTasks(List.of(step.node()));
+            case PlayNode.Batches batches -> streamTasks(List.of(batches.node()));
+        });
+    }
+
+    /** Runs the work that executes a list of tasks. */
+    void runList(List<PlayNode> nodes, Runnable work) {
+        openLists.push(nodes);
+        try {
+            work.run();
+        } finally {
+            openLists.pop();
+        }
     }
 
     private static boolean hasArgument(Task task, String name) {

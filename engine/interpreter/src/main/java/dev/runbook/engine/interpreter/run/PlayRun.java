@@ -447,6 +447,10 @@ final class PlayRun {
     }
 
     private void run(List<PlayNode> nodes, List<HostState> hosts) {
+        guards.runList(nodes, () -> runNodes(nodes, hosts));
+    }
+
+    private void runNodes(List<PlayNode> nodes, List<HostState> hosts) {
         for (var node : nodes) {
             var active = listActive(hosts);
             if (active.isEmpty()) {

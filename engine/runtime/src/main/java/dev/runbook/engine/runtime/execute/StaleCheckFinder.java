@@ -1,5 +1,6 @@
 package dev.runbook.engine.runtime.execute;
 
+import java.util.HashSet;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.step.StepExecutionRole;
@@ -40,13 +41,48 @@ public final class StaleCheckFinder {
                 || listNormalActions(step).stream().anyMatch(StaleCheckFinder::storesResult);
     }
 
-    private static List<RunPlan.Step> findChecksBeforeRemainingWork(RunPlan plan, RunState state) {
-        // A stage that is not planned yet may have changes.
-        if (plan.hasLastStage()
-                && plan.steps().stream()
+    /**
+     * Returns the finished checks without a used result that a change of the run has followed. A check of an earlier
+     * batch is left out, because the work that it has guarded is done.
+     */
+    public static List<RunPlan.Step> findChecksBeforeChange(RunPlan plan, RunState state) {
+        if (!hasRemainingChange(plan, state)) {
+            return List.of();
+        }
+        var checks = new ArrayList<RunPlan.Step>();
+        var laterTasks = new HashSet<String>();
+        var tasksOfLaterBatch = new HashSet<String>();
+        boolean hasChanged = false;
+        for (var step : plan.steps().reversed()) {
+            var started = state.steps().get(step.index());
+            boolean isFinished = state.finished().contains(step.index());
+            if (step.commits() && isFinished) {
+                break;
+            }
+            if (started != null && hasBegunChange(started)) {
+                hasChanged = true;
+                tasksOfLaterBatch.addAll(laterTasks);
+            } else if (isFinished && isCheckStep(step, listNormalActions(step)) && !hasUsedResult(step)) {
+                if (hasChanged && step.location().filter(tasksOfLaterBatch::contains).isEmpty()) {
+                    checks.addFirst(step);
+                }
+                step.location().ifPresent(laterTasks::add);
+            }
+        }
+        return List.copyOf(checks);
+    }
+
+    /** A stage that is not planned yet may have changes. */
+    private static boolean hasRemainingChange(RunPlan plan, RunState state) {
+        return !plan.hasLastStage()
+                || plan.steps().stream()
                         .filter(step -> !state.finished().contains(step.index()))
-                        .noneMatch(step -> step.commits()
-                                || listNormalActions(step).stream().anyMatch(Action::changesHostState))) {
+                        .anyMatch(step -> step.commits()
+                                || listNormalActions(step).stream().anyMatch(Action::changesHostState));
+    }
+
+    private static List<RunPlan.Step> findChecksBeforeRemainingWork(RunPlan plan, RunState state) {
+        if (!hasRemainingChange(plan, state)) {
             return List.of();
         }
         var stale = new ArrayList<RunPlan.Step>();
