@@ -32,6 +32,9 @@ import dev.runbook.etcd.cluster.facts.PeerUrls;
 import dev.runbook.etcd.cluster.lineage.ClusterSide;
 import dev.runbook.etcd.cluster.planning.LiveEtcdCluster;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -54,6 +57,7 @@ import java.util.TreeSet;
  * @param hosts the etcd and control plane hosts of the inventory
  * @param facts the facts from before the confirmation
  * @param needsStop whether the run that stops the obsolete members has work to do, now or when a host returns
+ * @param hasUnacceptedLoss whether an unattended join may drop writes from before the outage, according to {@code facts}
  * @param firstPlan the plan of the first run, or the reason why there is none. The caller closes it.
  * @param details what the operator must know in addition to that plan
  */
@@ -65,6 +69,7 @@ public record Rejoin(
         List<InventoryHost> hosts,
         ClusterFacts facts,
         boolean needsStop,
+        boolean hasUnacceptedLoss,
         RunIdentity firstRun,
         PlanResult firstPlan,
         List<String> details)
@@ -110,7 +115,7 @@ public record Rejoin(
             deferred.report();
             var none = new ClusterFacts(new LinkedHashMap<>(), Map.of());
             return Optional.of(
-                    new Rejoin(request, members, allow, patience, hosts, none, true, run, planned, List.of()));
+                    new Rejoin(request, members, allow, patience, hosts, none, true, false, run, planned, List.of()));
         }
         var facts = ClusterFacts.from(stop.plan().facts());
         var serving =
@@ -133,20 +138,29 @@ public record Rejoin(
                             + (serving.isEmpty() ? "HOST" : serving.getFirst())));
         }
         boolean needsStop = stop.plan().hasChanges() || !facts.hosts().keySet().containsAll(members);
-        var details = new ArrayList<>(describeSides(stop, facts));
+        var writes = new LinkedHashMap<ClusterSide, ObsoleteWrites>();
+        for (var side : facts.findCurrent().listObsolete()) {
+            if (facts.findCurrent().sides().size() > 1 && !side.members().isEmpty()) {
+                writes.put(side, ObsoleteWrites.read(stop.fleet(), facts, side, stop.files()));
+            }
+        }
+        boolean isLoss = RejoinSequence.hasUnacceptedLoss(
+                writes.values(), facts.forSteps().historyOrNone().survivor().isPresent(), allow);
+        var details = new ArrayList<>(describeSides(facts, writes));
         details.addAll(describeRuns(members, patience, facts, needsStop));
-        var rejoin = new Rejoin(request, members, allow, patience, hosts, facts, needsStop, run, stop, details);
+        var rejoin = new Rejoin(request, members, allow, patience, hosts, facts, needsStop, isLoss, run, stop, details);
         if (needsStop) {
             deferred.report();
             return Optional.of(rejoin);
         }
         stop.close();
         var join = engine.plan(rejoin.createJoinRequest(members.getFirst(), facts), run, /* strict= */ false, listener);
-        return Optional.of(new Rejoin(request, members, allow, patience, hosts, facts, false, run, join, details));
+        return Optional.of(
+                new Rejoin(request, members, allow, patience, hosts, facts, false, isLoss, run, join, details));
     }
 
     private static Optional<RunbookLoadResult.LoadedRunbook> load(Engine engine, RunbookLoadRequest request) {
-        return request.runbook().endsWith("rejoin.yml")
+        return isRejoinFile(request.environment().workingDirectory().resolve(request.runbook()))
                         && !request.inventories().isEmpty()
                         && new RunbookLoader(engine.catalog()).load(request)
                                 instanceof RunbookLoadResult.LoadedRunbook loaded
@@ -154,6 +168,19 @@ public record Rejoin(
                                 .anyMatch(input -> input.position().file().endsWith(STOP_RUNBOOK))
                 ? Optional.of(loaded)
                 : Optional.empty();
+    }
+
+    /** Recognizes a copy of {@code rejoin.yml} by its text, because loading every runbook twice would be slow. */
+    static boolean isRejoinFile(Path file) {
+        try {
+            return file.endsWith("rejoin.yml")
+                    || (Files.isRegularFile(file)
+                            && Files.readString(file, StandardCharsets.ISO_8859_1)
+                                    .contains("\ninputs_from: " + STOP_RUNBOOK));
+        } catch (IOException _) {
+            // The loader reports the unreadable file.
+            return false;
+        }
     }
 
     /** Returns whether a request is for {@code rejoin.yml}, and all of its members serve the current cluster. */
@@ -279,7 +306,10 @@ public record Rejoin(
         if (!codes.isEmpty()) {
             inputs.add("allow=" + String.join(",", codes));
         }
-        return SuggestedCommand.apply("rejoin")
+        return SuggestedCommand.apply(
+                        request.runbook().endsWith("rejoin.yml")
+                                ? "rejoin"
+                                : request.runbook().toString())
                 .withInputs(inputs)
                 .withUnreachable(request.unreachable().stream().toList());
     }
@@ -330,18 +360,14 @@ public record Rejoin(
         }
     }
 
-    private static List<String> describeSides(PlanResult.PreparedPlan stop, ClusterFacts facts) {
+    private static List<String> describeSides(ClusterFacts facts, Map<ClusterSide, ObsoleteWrites> writes) {
         var answer = facts.findCurrent();
         if (answer.sides().size() < 2) {
             return List.of();
         }
         var lines = new ArrayList<String>();
         lines.add("Which cluster: " + answer.describe() + ".");
-        for (var side : answer.listObsolete()) {
-            if (!side.members().isEmpty()) {
-                lines.addAll(describe(side, ObsoleteWrites.read(stop.fleet(), facts, side, stop.files())));
-            }
-        }
+        writes.forEach((side, own) -> lines.addAll(describe(side, own)));
         lines.addAll(warnAboutClients(facts));
         return List.copyOf(lines);
     }
@@ -386,6 +412,17 @@ public record Rejoin(
     public void requireSingleRun() throws UsageException {
         if (needsStop || members.size() > 1) {
             throw new UsageException("cannot save the plan, because this rejoin needs several runs; apply it directly");
+        }
+        // Nothing compares the data again when a saved plan is applied.
+        if (hasUnacceptedLoss) {
+            throw new UsageException(Problem.onCommandLine(
+                    RejoinSequence.WRITES_LOST,
+                    "cannot save the plan, because the obsolete members may have writes from before the outage that the current cluster lacks",
+                    "to see those writes before you confirm, run "
+                            + suggestCommand(members).inBackticks()
+                            + ". To save a plan that drops them, run "
+                            + SuggestedCommand.repeatWith("allow=" + RejoinSequence.WRITES_LOST)
+                                    .inBackticks()));
         }
     }
 

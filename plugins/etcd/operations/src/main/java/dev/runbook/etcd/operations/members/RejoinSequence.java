@@ -44,8 +44,9 @@ import java.util.stream.Collectors;
  * from new facts, and no lock is held between the runs.
  */
 final class RejoinSequence {
+    static final String WRITES_LOST = "old-writes-lost";
+
     private static final String UNFINISHED = "rejoin-unfinished";
-    private static final String WRITES_LOST = "old-writes-lost";
     private static final Duration LOGIN_PAUSE = Duration.ofMillis(250);
     private static final Duration LONGEST_RETRY_PAUSE = Duration.ofMinutes(1);
 
