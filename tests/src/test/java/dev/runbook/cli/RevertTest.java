@@ -113,8 +113,9 @@ class RevertTest {
 
         assertThat(applied.stdout()).containsIgnoringWhitespaces("except for any deleted database");
         assertThat(revert(run).expect(ExitCode.DONE).stdout()).contains("codes <clock-skew> <>");
-        assertThat(revert(run, "allow=v2-keys-deleted").expect(ExitCode.DONE).stdout())
-                .contains("codes <clock-skew+v2-keys-deleted> <>");
+        var accepting = revert(run, "allow=v2-keys-deleted").expect(ExitCode.DONE);
+        assertThat(accepting.stdout()).contains("codes <clock-skew+v2-keys-deleted> <>");
+        assertThat(accepting.stdout() + accepting.stderr()).doesNotContain("more than once");
     }
 
     @Test

@@ -9,6 +9,7 @@ import dev.runbook.engine.controller.runs.PreviousRun;
 import dev.runbook.engine.controller.runs.RecordedArguments;
 import dev.runbook.engine.controller.runs.RunSecrets;
 import dev.runbook.engine.formats.text.SpellingSuggester;
+import dev.runbook.engine.language.AllowedProblems;
 import dev.runbook.engine.language.InputDeclaration;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.RunbookLoadRequest.InputArgument;
@@ -34,6 +35,8 @@ import java.util.TreeSet;
  */
 public record RunRepetition(
         PreviousRun earlier, RunbookLoadRequest given, List<String> derivedInputs, String alternative) {
+    private static final String ALLOW = AllowedProblems.NAME + "=";
+
     public RunRepetition {
         derivedInputs = List.copyOf(derivedInputs);
     }
@@ -163,6 +166,11 @@ public record RunRepetition(
         var call = earlier.startEvent().call();
         var recorded = new RecordedArguments(call.inputs());
         var values = new ArrayList<>(recorded.listInputs());
+        // The loader would warn of a second value.
+        if (!AllowedProblems.listCodes(given).isEmpty()
+                || derivedInputs.stream().anyMatch(text -> text.startsWith(ALLOW))) {
+            values.removeIf(value -> value.text().startsWith(ALLOW));
+        }
         derivedInputs.forEach(text -> values.add(new InputArgument(text, "revert")));
         values.addAll(listGivenValues());
         return buildRequest(Path.of(call.runbookFile()), values, recorded);

@@ -32,6 +32,7 @@ import dev.runbook.etcd.cluster.components.UnreleasedHolds;
 import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.simulation.SimulatedControlPlane;
 import dev.runbook.etcd.operations.restore.EtcdRevertMethod;
+import dev.runbook.etcd.operations.restore.RestoreReversal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -246,6 +247,37 @@ class EtcdRecoveryTest implements RecoveryListener {
         var second = (PlanResult.PreparedPlan) engine.plan(restore.request(), this);
         restore.reversal().requireRestoresSnapshot(second);
         apply(second);
+    }
+
+    @Test
+    void revertInheritsNoLossThatTheRunbookAccepts() throws Exception {
+        var file = Files.writeString(
+                directory.resolve("accepting.yml"), """
+            hosts: etcd
+            inputs: {snapshot: path}
+            steps:
+              - include: '%s'
+                with: {snapshot: '{{ inputs.snapshot }}', allow: [pod-runs-twice, database-deleted]}
+            """.formatted(Repository.ROOT.resolve("runbooks/restore.yml")));
+        var name =
+                Repository.ROOT.resolve("runbooks").relativize(file).toString().replace(".yml", "");
+        apply(plan("backup", "to=" + directory.resolve("backup.db")));
+        var plan = plan(name, "snapshot=backup.db");
+        apply(plan);
+        var run = plan.plan().run().id();
+
+        for (var code : List.of("pod-runs-twice", "database-deleted")) {
+            var warnings = List.of(
+                    Problem.onCommandLine(code, "data would be lost", "").asWarning());
+            assertThatThrownBy(() -> prepareReversal(run).requireOwnAcceptance(warnings))
+                    .hasMessageContaining("-e allow=" + code);
+            prepareReversal(run, "allow=" + code).requireOwnAcceptance(warnings);
+        }
+    }
+
+    private RestoreReversal prepareReversal(String run, String... values) throws Exception {
+        var revert = engine.planRevert(engine.findRun(run), createRequest("restore", values), this);
+        return ((EtcdRevertMethod.SnapshotRestore) revert.orElseThrow().method()).reversal();
     }
 
     @Test

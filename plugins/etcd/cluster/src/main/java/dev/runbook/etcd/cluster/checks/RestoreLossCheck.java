@@ -25,7 +25,7 @@ import java.util.Optional;
 
 /** Queries the running members for data that a restore destroys, and that no revert brings back. */
 public final class RestoreLossCheck {
-    private static final String V2_CODE = "v2-keys-deleted";
+    public static final String V2_CODE = "v2-keys-deleted";
 
     /** Requests the check on the step's host. The findings become problems in the facts of that host. */
     public record Request(Path snapshot) implements FactRequest.PluginRequest {}

@@ -1,6 +1,7 @@
 package dev.runbook.etcd.operations.restore;
 
 import dev.runbook.api.action.TransferAction;
+import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.ValueType;
@@ -14,9 +15,13 @@ import dev.runbook.engine.controller.store.RunStore;
 import dev.runbook.engine.language.AllowedProblems;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.RunbookLoadRequest.InputArgument;
+import dev.runbook.engine.language.RunbookLoader;
 import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.runtime.execute.PlanJournalConverter;
 import dev.runbook.engine.runtime.journal.RunPlan;
+import dev.runbook.etcd.cluster.checks.RestoreLossCheck;
+import dev.runbook.etcd.cluster.datadir.RecoverySource;
+import dev.runbook.etcd.cluster.model.AcceptedProblem;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -38,8 +43,9 @@ import tools.jackson.databind.json.JsonMapper;
  * files and the recorded arguments, and only replaces the snapshot with the data from before the restore.
  */
 public final class RestoreReversal {
-    /** The inputs that control how the snapshot is created from the retained data. */
-    private static final Set<String> SALVAGE_INPUTS = Set.of("survivor", "work_dir", "database_only");
+    /** The inputs that the runbook need not declare: {@code allow}, and those for reading the retained data. */
+    private static final Set<String> OTHER_INPUTS =
+            Set.of(AllowedProblems.NAME, "survivor", "work_dir", "database_only");
 
     /** The accepted problems that a revert inherits. They describe the hosts, and accept no loss of data. */
     private static final Set<String> INHERITED_CODES = Set.of(
@@ -54,12 +60,14 @@ public final class RestoreReversal {
     private static final String USUAL_SNAPSHOT_INPUT = "snapshot";
     private static final String DATA_DIR_INPUT = "data_dir";
 
+    private final Catalog catalog;
     private final RunStore store;
     private final PreviousRun earlier;
     private final RunRepetition repetition;
     private final RunRepetition.Inputs inputs;
 
-    private RestoreReversal(RunStore store, RunRepetition repetition, RunRepetition.Inputs inputs) {
+    private RestoreReversal(Catalog catalog, RunStore store, RunRepetition repetition, RunRepetition.Inputs inputs) {
+        this.catalog = catalog;
         this.store = store;
         this.earlier = repetition.earlier();
         this.repetition = repetition;
@@ -79,11 +87,11 @@ public final class RestoreReversal {
             PlanListener listener)
             throws UsageException {
         var repetition = new RunRepetition(earlier, given, derivedInputs, describeAlternative(earlier, given));
-        var inputs = repetition.load(catalog, SALVAGE_INPUTS, listener);
+        var inputs = repetition.load(catalog, OTHER_INPUTS, listener);
         if (inputs.isEmpty()) {
             return Optional.empty();
         }
-        var reversal = new RestoreReversal(store, repetition, inputs.get())
+        var reversal = new RestoreReversal(catalog, store, repetition, inputs.get())
                 .withFormerDataDirectory()
                 .withoutAcceptedLosses(ProblemCodes.loadDescriptions(catalog).stringPropertyNames());
         reversal.repetition.requireUnrecordedInputs(reversal.inputs, reversal.findSnapshotInput());
@@ -141,14 +149,20 @@ public final class RestoreReversal {
         var given =
                 repetition.given().with(new InputArgument(AllowedProblems.NAME + "=" + String.join(",", codes), "-e"));
         return new RestoreReversal(
-                store, new RunRepetition(earlier, given, repetition.derivedInputs(), repetition.alternative()), inputs);
+                catalog,
+                store,
+                new RunRepetition(earlier, given, repetition.derivedInputs(), repetition.alternative()),
+                inputs);
     }
 
     private RestoreReversal withInput(String input) {
         var derived = new ArrayList<>(repetition.derivedInputs());
         derived.add(input);
         return new RestoreReversal(
-                store, new RunRepetition(earlier, repetition.given(), derived, repetition.alternative()), inputs);
+                catalog,
+                store,
+                new RunRepetition(earlier, repetition.given(), derived, repetition.alternative()),
+                inputs);
     }
 
     /**
@@ -210,7 +224,7 @@ public final class RestoreReversal {
     /** Rejects the inputs for reading retained data, for a revert that restores an existing snapshot. */
     void requireNoSalvageInputs() throws UsageException {
         for (var name : inputs.given()) {
-            if (!isDeclared(name)) {
+            if (!isDeclared(name) && !name.equals(AllowedProblems.NAME)) {
                 throw new UsageException("the input " + name + " has no effect, because this revert restores a snapshot"
                         + " and does not read the retained data directories; remove -e " + name);
             }
@@ -268,6 +282,41 @@ public final class RestoreReversal {
                     "Check the inputs and the conditions of the steps in "
                             + prepared.call().runbookFile() + ".");
         }
+        requireOwnAcceptance(prepared.plan().warnings());
+    }
+
+    /** A runbook can also accept a loss with a literal code or through an input of another type. A revert inherits neither. */
+    public void requireOwnAcceptance(List<Problem> warnings) throws UsageException {
+        var given = repetition.given();
+        var losses = warnings.stream()
+                .filter(warning -> !AllowedProblems.listCodes(given).contains(warning.code())
+                        && given.values().stream()
+                                .noneMatch(value -> value.text().contains(warning.code()))
+                        && isAcceptedLoss(warning.code()))
+                .toList();
+        if (!losses.isEmpty()) {
+            var codes = losses.stream().map(Problem::code).distinct().toList();
+            throw new UsageException("the revert of run " + earlier.runId()
+                    + " does not inherit a loss that its runbook accepts: "
+                    + String.join("; ", losses.stream().map(Problem::summary).toList())
+                    + ".\nTo accept that loss for the revert, run "
+                    + SuggestedCommand.repeatWith("allow=" + String.join(",", codes))
+                            .inBackticks());
+        }
+    }
+
+    /** A pod that runs twice is also a warning while the API is unavailable, and then needs no acceptance. */
+    private boolean isAcceptedLoss(String code) {
+        if (!code.equals(SingleWriterProbe.CODE)) {
+            return code.equals(RecoverySource.DELETED_DATABASE_CODE) || code.equals(RestoreLossCheck.V2_CODE);
+        }
+        return new RunbookLoader(catalog)
+                .validateRunbook(repetition.buildRequest()).loaded().stream()
+                        .anyMatch(loaded -> loaded.selectedSteps().stream()
+                                .anyMatch(step -> step.call()
+                                        .resolvePreconditionsAndEffects(loaded.inputs())
+                                        .sets()
+                                        .contains(new AcceptedProblem(code))));
     }
 
     /** Returns an error if the successful run of the revert has not restored the snapshot, although its forecast did. */
