@@ -23,6 +23,7 @@ import dev.runbook.etcd.backup.actions.SaveSnapshot;
 import dev.runbook.etcd.backup.actions.StreamSnapshot;
 import dev.runbook.etcd.cluster.binaries.EtcdctlLocator;
 import dev.runbook.etcd.cluster.client.MemberDialer;
+import dev.runbook.etcd.cluster.datadir.RecoverySource;
 import dev.runbook.etcd.cluster.datadir.RestoreDirectoryLayout;
 import dev.runbook.etcd.cluster.facts.ClusterFactRequest;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
@@ -194,11 +195,26 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
             return planWithoutReachableMember(parameters, context);
         }
         var first = sources.getFirst();
-        // The snapshot of a member without a database never ends. The pre-flight checks guard the writes of that
-        // member.
-        if (parameters.ifPossible()
-                && sources.stream()
-                        .allMatch(source -> context.cluster().of(source.host()).isRunningWithoutDatabase())) {
+        // etcd never finishes a snapshot if its database file has been deleted.
+        var deleted = sources.stream()
+                .filter(source -> source.database().isPresent()
+                        && context.cluster().of(source.host()).isRunningWithoutDatabase())
+                .toList();
+        if (!parameters.ifPossible()) {
+            // If the whole directory is absent, etcd may see another file system, as in a container.
+            var refused = deleted.stream()
+                    .filter(source -> context.cluster()
+                            .of(source.host())
+                            .member()
+                            .orElseThrow()
+                            .data()
+                            .present())
+                    .findFirst();
+            if (refused.isPresent()) {
+                return StepPlan.PlanningFailure.createFailure(describeDeletedDatabase(refused.get()));
+            }
+        } else if (deleted.size() == sources.size()) {
+            // The pre-flight checks refuse a run that would lose the writes of such a member.
             return skipSnapshot(
                     "NO SNAPSHOT IS SAVED: the member on " + first.host() + " runs on a deleted database", List.of());
         }
@@ -206,8 +222,8 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
         boolean keepsOnHost = !context.snapshots().remoteOnlyBackups().isEmpty()
                 && parameters.to().isEmpty()
                 && sources.size() == 1;
-        sources.removeIf(
-                source -> maySkipLeaderlessMember(parameters, context.cluster().of(source.host())));
+        sources.removeIf(source -> (parameters.ifPossible() && deleted.contains(source))
+                || maySkipLeaderlessMember(parameters, context.cluster().of(source.host())));
         if (sources.isEmpty()) {
             return skipSnapshotOfLeaderlessMember(first.host());
         }
@@ -218,6 +234,16 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
             case TUNNEL -> planSnapshotStreaming(parameters, context, sources);
             case NODE -> planSaveOnHost(parameters, context, sources);
         };
+    }
+
+    private static Problem describeDeletedDatabase(SnapshotSource source) {
+        return Problem.onHost(
+                source.host(),
+                RecoverySource.DELETED_DATABASE_CODE,
+                "cannot save a snapshot, because the member runs although its database "
+                        + source.database().orElseThrow() + " has been deleted",
+                "do not stop that member. "
+                        + SuggestedCommand.of("doctor").withInventory().inBackticks() + " shows how to save its data");
     }
 
     private static boolean maySkipLeaderlessMember(Parameters parameters, HostFacts source) {
