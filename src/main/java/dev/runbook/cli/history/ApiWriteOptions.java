@@ -16,8 +16,6 @@ import dev.runbook.etcd.backup.catalog.BackupJsonOutput;
 import dev.runbook.etcd.cluster.components.EtcdServersFlag;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
-import dev.runbook.etcd.cluster.facts.HostFacts;
-import dev.runbook.etcd.cluster.facts.PeerUrls;
 import dev.runbook.etcd.cluster.model.KubeadmFiles;
 import dev.runbook.etcd.cluster.planning.SuggestedCommands;
 import dev.runbook.etcd.objects.undelete.ApiClient;
@@ -33,7 +31,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -139,35 +136,13 @@ final class ApiWriteOptions {
     }
 
     private static boolean hasObsoleteApiServer(ClusterFacts cluster) {
-        return cluster.hosts().values().stream().anyMatch(host -> usesObsoleteMember(cluster, host));
-    }
-
-    /** An API server that lists members of both sides spreads its writes over both. */
-    private static boolean usesObsoleteMember(ClusterFacts cluster, HostFacts host) {
-        var server = ApiServerFacts.of(host);
-        if (server.isEmpty()) {
-            return false;
-        }
-        var endpoints = EtcdServersFlag.parse(server.get().flag("etcd-servers").orElse(""));
-        var answer = cluster.findCurrent();
-        for (var other : cluster.hosts().values()) {
-            if (!answer.isObsolete(other.host()) || other.memberStatus().isEmpty()) {
-                continue;
-            }
-            var member = other.member().orElseThrow();
-            var addresses = new HashSet<>(PeerUrls.listRemoteHosts(member.clientUrls()));
-            addresses.addAll(PeerUrls.listRemoteHosts(member.peerUrls()));
-            if (other.equals(host) || endpoints.containsAnyHost(addresses)) {
-                return true;
-            }
-        }
-        return false;
+        return cluster.hosts().values().stream().anyMatch(host -> EtcdServersFlag.usesObsoleteMember(cluster, host));
     }
 
     private static Optional<ApiClient> connectToAnyHost(Terminal terminal, ClusterSession session, String file) {
         for (var host : session.facts().hosts().values()) {
             var client = ApiServerFacts.of(host)
-                    .filter(_ -> !usesObsoleteMember(session.facts(), host))
+                    .filter(_ -> !EtcdServersFlag.usesObsoleteMember(session.facts(), host))
                     .flatMap(server -> connectOverSsh(terminal, session.fleet().node(host.host()), server, file));
             if (client.isPresent()) {
                 return client;

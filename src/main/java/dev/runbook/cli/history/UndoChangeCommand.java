@@ -190,10 +190,7 @@ public final class UndoChangeCommand extends AbstractBackupReadingCommand {
         var options = new UndeleteOptions(all, overwrite, Optional.empty(), false, api.dropUnknownFields, false);
         var patterns = excludes.stream().map(ObjectPattern::new).toList();
         var selection = new ChangeSelection(history, encryption, ranges, only);
-        // One exact revision, as from a listing before the compaction, ties the range to its changes.
-        if (!selection.changes().isEmpty()
-                && selection.changes().stream()
-                        .allMatch(each -> each.change().source() == LoggedChange.Source.LOG_WITH_ESTIMATED_REVISION)) {
+        if (selection.hasOnlyEstimatedRevisions()) {
             api.addRisk(UndeleteRisk.ESTIMATED_REVISIONS);
             terminal.printNote(
                     "warning: etcd has compacted these revisions, so their numbers are estimates. If the range was printed on another controller, it may select other changes here; list the history again on this one");

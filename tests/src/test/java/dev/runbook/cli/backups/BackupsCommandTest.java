@@ -106,6 +106,24 @@ class BackupsCommandTest {
     }
 
     @Test
+    void copiesUnencryptedBackupOnlyIfAllowed() throws IOException {
+        // The copy does not decode a backup, so only the manifest says whether the backup is encrypted.
+        var manifest = store.directory().resolve(newer + ".db.json");
+        Files.writeString(manifest, Files.readString(manifest).replace('"' + store.recipient() + '"', ""));
+        var target = directory.resolve("second");
+
+        assertThat(run("copy", prod, target.toString(), "--all-missing")
+                        .expect(ExitCode.BAD_INPUT)
+                        .stderr())
+                .contains(newer + " is not encrypted", "--all-missing --allow-unencrypted");
+        assertThat(target.resolve(older + ".db.json")).doesNotExist();
+
+        run("copy", prod, target.toString(), "--all-missing", "--allow-unencrypted")
+                .expect(ExitCode.DONE);
+        assertThat(target.resolve(newer + ".db.json")).exists();
+    }
+
+    @Test
     void failsToCopyFromStoreWithoutBackups() {
         var target = directory.resolve("second").toString();
 

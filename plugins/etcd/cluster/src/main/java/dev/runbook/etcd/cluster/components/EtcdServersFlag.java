@@ -1,8 +1,13 @@
 package dev.runbook.etcd.cluster.components;
 
+import dev.runbook.etcd.cluster.facts.ApiServerFacts;
+import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.cluster.facts.PeerUrls;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.core.config.EtcdUrl;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -19,6 +24,28 @@ public record EtcdServersFlag(List<String> urls) {
                 .map(String::strip)
                 .filter(url -> !url.isEmpty())
                 .toList());
+    }
+
+    /** Returns whether the API server of a host lists a running obsolete member, and so may write to the obsolete side. */
+    public static boolean usesObsoleteMember(ClusterFacts cluster, HostFacts host) {
+        var server = ApiServerFacts.of(host);
+        if (server.isEmpty()) {
+            return false;
+        }
+        var endpoints = parse(server.get().flag("etcd-servers").orElse(""));
+        var answer = cluster.findCurrent();
+        for (var other : cluster.hosts().values()) {
+            if (!answer.isObsolete(other.host()) || other.memberStatus().isEmpty()) {
+                continue;
+            }
+            var member = other.member().orElseThrow();
+            var addresses = new HashSet<>(PeerUrls.listRemoteHosts(member.clientUrls()));
+            addresses.addAll(PeerUrls.listRemoteHosts(member.peerUrls()));
+            if (other.equals(host) || endpoints.containsAnyHost(addresses)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns whether the list has a loopback address, which means the member on the API server's own host. */

@@ -256,4 +256,11 @@ public final class ChangeSelection {
                 .toList();
         return !changedAgain.containsAll(change.fields().get());
     }
+
+    /** Returns whether the ranges may select other changes on another controller. One exact revision rules that out. */
+    public boolean hasOnlyEstimatedRevisions() {
+        return !selected.isEmpty()
+                && selected.stream()
+                        .allMatch(each -> each.change().source() == LoggedChange.Source.LOG_WITH_ESTIMATED_REVISION);
+    }
 }
