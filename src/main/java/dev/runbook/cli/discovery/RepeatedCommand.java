@@ -1,6 +1,8 @@
 package dev.runbook.cli.discovery;
 
+import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.api.step.ValueType;
 import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.Mixins;
@@ -52,7 +54,7 @@ public record RepeatedCommand(CommandEnvironment environment, CommandSpec comman
         return words.subList(1, words.size());
     }
 
-    /** The runbook may not be loaded yet, so its secret inputs are unknown. The shipped runbooks have none. */
+    /** Replaces a value that may be a secret with a placeholder. The shipped runbooks have no secret inputs. */
     private String maskPossibleSecret(String input) {
         boolean isShipped = Mixins.find(command, RunbookTargetOptions.class)
                 .filter(RunbookTargetOptions::isShipped)
@@ -64,7 +66,20 @@ public record RepeatedCommand(CommandEnvironment environment, CommandSpec comman
             return input;
         }
         var assignment = ASSIGNMENT.matcher(input);
+        if (assignment.matches()
+                && isPublicInput(assignment.group(1))
+                && SecretMasker.maskSecrets(input).equals(input)) {
+            return input;
+        }
         // Name a file that does not exist, so that the suggested command fails until the user supplies the input.
         return "@FILE-WITH-" + (assignment.matches() ? assignment.group(1) : "INPUTS");
+    }
+
+    /** Returns whether the runbook declares an input that is no secret. The variables of a playbook have no types. */
+    private boolean isPublicInput(String name) {
+        return !SecretMasker.mentionsSecret(name)
+                && Mixins.find(command, RunbookTargetOptions.class).flatMap(RunbookTargetOptions::readOutline).stream()
+                        .flatMap(outline -> outline.inputs().stream())
+                        .anyMatch(input -> input.name().equals(name) && input.type() != ValueType.SECRET);
     }
 }

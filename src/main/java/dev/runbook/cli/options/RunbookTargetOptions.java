@@ -6,6 +6,7 @@ import dev.runbook.engine.crypto.AgeDecryptionKeys;
 import dev.runbook.engine.crypto.BackupCryptoException;
 import dev.runbook.engine.language.RunOptions;
 import dev.runbook.engine.language.RunbookLoadRequest;
+import dev.runbook.engine.language.RunbookOutline;
 import dev.runbook.engine.language.inventory.sops.AgeIdentities;
 import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
 import java.nio.file.Files;
@@ -111,6 +112,13 @@ public final class RunbookTargetOptions {
                         .toAbsolutePath()
                         .normalize()
                         .getParent());
+    }
+
+    /** Returns the outline of the runbook, or empty if the file is invalid or is a pipe, which can be read only once. */
+    public Optional<RunbookOutline> readOutline() {
+        return runbook != null && Files.isRegularFile(environment.resolve(runbook()))
+                ? RunbookOutline.read(runbook(), toInvocationEnvironment(environment), _ -> {})
+                : Optional.empty();
     }
 
     private Optional<Path> findShippedRunbook(Path name) {

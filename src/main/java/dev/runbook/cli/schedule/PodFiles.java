@@ -1,6 +1,7 @@
 package dev.runbook.cli.schedule;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.ShippedFileLocator;
 import dev.runbook.engine.controller.caller.UsageException;
@@ -21,10 +22,17 @@ import java.util.stream.Stream;
 
 /** Finds the files that the pod of a CronJob needs, and refuses a run that would not work with those files alone. */
 record PodFiles(CommandEnvironment environment, RunbookLoadRequest request, RunbookLoadResult.LoadedRunbook loaded) {
-    private static final String OTHER_SCHEDULERS =
-            ", or repeat this command with --cron in place of --kubernetes and --image";
+    /** Thrown if the run would not work in a pod, or would expose a secret there. */
+    static final class RefusedException extends Exception {
+        final transient Problem problem;
 
-    CronJobManifestRenderer.Sources collect(List<Path> clusters) throws UsageException {
+        RefusedException(Problem problem) {
+            super(problem.summary());
+            this.problem = problem;
+        }
+    }
+
+    CronJobManifestRenderer.Sources collect(List<Path> clusters) throws UsageException, RefusedException {
         var runbook = toAbsolute(request.runbook());
         var shipped = new ShippedFileLocator(environment);
         var shippedName = shipped.listRunbookNames().stream()
@@ -39,21 +47,35 @@ record PodFiles(CommandEnvironment environment, RunbookLoadRequest request, Runb
                 shippedName, included.stream().map(Path::toString).toList(), listInputFiles());
     }
 
+    private static RefusedException createRefusal(String reason, String advice) {
+        var arguments = new ArrayList<>(SuggestedCommand.Invocation.current().arguments());
+        arguments.replaceAll(word -> word.equals("--kubernetes") ? "--cron" : word);
+        int image = arguments.indexOf("--image");
+        // cron needs a separate schedule for each cluster.
+        if (image >= 0 && !arguments.contains("--clusters")) {
+            arguments.subList(image, image + 2).clear();
+            advice += ". To schedule the run on this machine instead, run "
+                    + SuggestedCommand.of(arguments).withConnectionOptions().inBackticks();
+        }
+        return new RefusedException(Problem.onCommandLine("not-runnable-in-pod", reason, advice));
+    }
+
     private Path toAbsolute(Path path) {
         return environment.resolve(path).toAbsolutePath().normalize();
     }
 
     /** Without its variable files, a run would succeed with other values. */
-    private void requireCompleteInventories(RunbookLoadRequest run) throws UsageException {
+    private void requireCompleteInventories(RunbookLoadRequest run) throws RefusedException {
         for (var inventory : run.withVariablesNextToRunbook().inventories()) {
             var file = toAbsolute(inventory);
             var directory = Stream.of(file, file.resolveSibling("group_vars"), file.resolveSibling("host_vars"))
                     .filter(path -> Files.exists(file) && Files.isDirectory(path))
                     .findFirst();
             if (directory.isPresent()) {
-                throw new UsageException("a ConfigMap cannot hold the directory " + directory.get()
-                        + ", so the job would run without its variables; write them into an inventory file in another directory"
-                        + OTHER_SCHEDULERS);
+                throw createRefusal(
+                        "a ConfigMap cannot hold the directory " + directory.get()
+                                + ", so the job would run without its variables",
+                        "write the variables into an inventory file in another directory");
             }
         }
         for (var host : RunbookLoader.loadInventory(run.withValues(List.of()))
@@ -61,16 +83,20 @@ record PodFiles(CommandEnvironment environment, RunbookLoadRequest request, Runb
                 .hosts()) {
             for (var variable : host.vars().entrySet()) {
                 if (WrittenSecrets.note(variable.getKey(), variable.getValue())) {
-                    throw new UsageException("the inventory goes into a ConfigMap, which must not contain "
-                            + variable.getKey() + " (" + variable.getValue().position()
-                            + "); encrypt the value, or move it to a file and pass -e @FILE, which goes into a Secret");
+                    throw new RefusedException(Problem.onCommandLine(
+                            "secret-in-schedule",
+                            "the inventory goes into a ConfigMap, which must not contain "
+                                    + variable.getKey() + " ("
+                                    + variable.getValue().position()
+                                    + ")",
+                            "encrypt the value, or move it to a file and pass -e @FILE, which goes into a Secret"));
                 }
             }
         }
     }
 
     /** Returns the files that inputs name, such as a signing key. Any other local path does not outlive the pod. */
-    private List<String> listInputFiles() throws UsageException {
+    private List<String> listInputFiles() throws RefusedException {
         var files = new ArrayList<String>();
         for (var input : loaded.runbook().inputs()) {
             var value = loaded.inputs().get(input.name());
@@ -82,9 +108,11 @@ record PodFiles(CommandEnvironment environment, RunbookLoadRequest request, Runb
             boolean isArgument = request.values().stream()
                     .anyMatch(given -> given.text().strip().startsWith(input.name() + "="));
             if (!isArgument || !(value instanceof Path file) || !Files.isRegularFile(file)) {
-                throw new UsageException("input " + input.name() + " is the local path " + value
-                        + ", but a pod has no files of this machine and loses its own; send backups to a remote store with backup-offsite,"
-                        + " pass a file that the run reads as -e " + input.name() + "=FILE" + OTHER_SCHEDULERS);
+                throw createRefusal(
+                        "input " + input.name() + " is the local path " + value
+                                + ", but a pod has no files of this machine and loses its own",
+                        "send backups to a remote store with backup-offsite,"
+                                + " and pass a file that the run reads as -e " + input.name() + "=FILE");
             }
             files.add(file.toString());
         }
@@ -92,7 +120,7 @@ record PodFiles(CommandEnvironment environment, RunbookLoadRequest request, Runb
     }
 
     /** Returns the other files in the directory of the runbook that it includes, after validating a copy of them. */
-    private List<Path> listIncludedFiles(Path runbook) throws UsageException {
+    private List<Path> listIncludedFiles(Path runbook) throws UsageException, RefusedException {
         var validator = new RunbookValidator(Catalog.installed());
         var original = validator.validate(request);
         var included = original.loaded().orElse(loaded).runbook().includedFiles().stream()
@@ -113,10 +141,10 @@ record PodFiles(CommandEnvironment environment, RunbookLoadRequest request, Runb
                         .filter(problem -> problem.isError() || problem.code().equals("file-missing"))
                         .findFirst();
                 if (missing.isPresent()) {
-                    throw new UsageException(
+                    throw createRefusal(
                             "the job would fail, because its ConfigMap holds only the runbook and the files that it includes from its own directory: "
-                                    + missing.get().summary().replace(directory + "/", "")
-                                    + "; move the content into the runbook" + OTHER_SCHEDULERS);
+                                    + missing.get().summary().replace(directory + "/", ""),
+                            "move the content into the runbook");
                 }
             } finally {
                 for (var copy : copies) {

@@ -114,6 +114,9 @@ final class RenderScheduleCommand extends AbstractCommand {
             schedule.writeFiles(
                     terminal,
                     ships ? renderShipper(loaded.get()) : renderScheduleFiles(loaded.get(), clusterInventories));
+        } catch (PodFiles.RefusedException e) {
+            terminal.printProblems(List.of(e.problem));
+            return ExitCode.BAD_INPUT;
         } catch (InvalidScheduleException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }
@@ -188,7 +191,7 @@ final class RenderScheduleCommand extends AbstractCommand {
 
     private Map<String, String> renderScheduleFiles(
             RunbookLoadResult.LoadedRunbook loaded, List<Path> clusterInventories)
-            throws UsageException, InvalidScheduleException {
+            throws UsageException, InvalidScheduleException, PodFiles.RefusedException {
         var run = buildScheduledRun(loaded);
         if (image != null) {
             var paths = clusterInventories.stream()

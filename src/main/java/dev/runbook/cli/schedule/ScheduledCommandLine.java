@@ -14,11 +14,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Builds the arguments of a scheduled command, which must work from any directory and contain no secrets. */
 record ScheduledCommandLine(CommandEnvironment environment) {
+    /** Matches one of several variables in an argument. A quoted value is one match, so no part of it counts as a name. */
+    private static final Pattern ASSIGNMENT = Pattern.compile("(?<!\\S)(\\w+)=(\"[^\"]*\"|'[^']*'|\\S*)");
 
     String toAbsolutePath(Path path) {
         // Leave a comma-separated host list unchanged, because it is not a file path.
@@ -83,6 +86,14 @@ record ScheduledCommandLine(CommandEnvironment environment) {
                     || SecretMasker.isSecret(name, text.substring(text.indexOf('=') + 1))
                     || !SecretMasker.maskSecrets(text).equals(text);
             if (isSecret && !text.startsWith("@")) {
+                name = ASSIGNMENT
+                        .matcher(text)
+                        .results()
+                        .filter(part -> SecretMasker.isSecret(part.group(1), part.group(2))
+                                || !SecretMasker.maskSecrets(part.group()).equals(part.group()))
+                        .map(part -> part.group(1))
+                        .findFirst()
+                        .orElse(name);
                 var subject = text.startsWith("{") ? "a mapping" : "the value of " + name;
                 problems.add(Problem.onCommandLine(
                         "secret-in-schedule",

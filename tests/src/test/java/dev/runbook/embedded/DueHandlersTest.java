@@ -163,7 +163,11 @@ class DueHandlersTest extends LocalShellsTestBase {
         var renamed = (PLAY + CHANGE + STOP).replace("Reload", "Restart");
 
         assertThat(plan(renamed)).isInstanceOf(PlanResult.PreflightFailure.class);
-        assertThat(problems.getLast().toString()).contains("\"Reload\" on a, b", "-e allow=handler-due");
+        assertThat(problems.getLast().toString())
+                .contains(
+                        "\"Reload\" on a, b",
+                        "-e allow=handler-due",
+                        "runbook resume " + engine.store().listRuns().getFirst());
 
         extraVariables.add(new RunbookLoadRequest.InputArgument("allow=handler-due", "-e"));
         succeed(renamed);

@@ -394,7 +394,12 @@ class RepeatedReadsTest extends LocalShellsTestBase {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"changed_when: false", "changed_when: false, register: unused", "changed_when: false, register: seen, failed_when: seen.rc != 0"})
+    @ValueSource(
+            strings = {
+                "changed_when: false",
+                "changed_when: false, register: unused",
+                "changed_when: false, register: seen, failed_when: seen.rc != 0"
+            })
     void resumeRefusesACheckThatIsACommand(String keywords) throws Exception {
         var run = apply(PLAY + "  - {command: test ! -e DIR/data/new.yml, " + keywords + "}\n" + STOP
                         + "  - shell: echo >DIR/out")

@@ -81,7 +81,7 @@ class ScheduleCommandTest {
                             .expect(ExitCode.BAD_INPUT)
                             .toString())
                     .contains("secret-in-schedule", "-e @FILE")
-                    .doesNotContain("hunter2");
+                    .doesNotContain("hunter2", "`a: VALUE`");
         }
         renderIn("--cron", "site.yml", "-i", "db1,", "-e", "password_file=/etc/app/password")
                 .expect(ExitCode.DONE);
@@ -118,7 +118,10 @@ class ScheduleCommandTest {
         assertThat(renderJob("backup", "-e", "to=/tmp/")
                         .expect(ExitCode.BAD_INPUT)
                         .stderr())
-                .contains("local path");
+                .contains(
+                        "local path",
+                        "not-runnable-in-pod",
+                        "runbook schedule render backup --at @daily --cron -i hosts.ini");
 
         Files.writeString(Files.createDirectory(directory.resolve("parts")).resolve("tasks.yml"), "[{ping: }]");
         Files.writeString(directory.resolve("site.yml"), "[{hosts: all, tasks: [{import_tasks: parts/tasks.yml}]}]");
@@ -130,6 +133,23 @@ class ScheduleCommandTest {
 
         Files.createDirectory(directory.resolve("group_vars"));
         assertThat(renderJob("site.yml").expect(ExitCode.BAD_INPUT).stderr()).contains("without its variables");
+    }
+
+    @Test
+    void repeatsOnlyTheInputsThatAreNotSecret() throws IOException {
+        Files.writeString(directory.resolve("hosts.ini"), "cp1\n");
+        Files.createDirectory(directory.resolve("group_vars"));
+        Files.writeString(directory.resolve("pin.yml"), "pin: hunter2");
+        Files.writeString(directory.resolve("site.yml"), """
+            hosts: all
+            inputs: {color: string, pin: secret}
+            steps: [{debug: {msg: '{{ inputs.color }}'}}]
+            """);
+
+        assertThat(renderJob("site.yml", "-e", "color=blue", "-e", "@pin.yml")
+                        .expect(ExitCode.BAD_INPUT)
+                        .stderr())
+                .contains("-e color=blue -e @pin.yml");
     }
 
     private CliResult renderJob(String... options) {

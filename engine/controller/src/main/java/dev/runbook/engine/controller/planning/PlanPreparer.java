@@ -379,7 +379,8 @@ public final class PlanPreparer {
             }
             var sessions = new SessionCheck(fleet);
             var refusals = new ArrayList<>(sessions.findRefusals(plan));
-            LeftoverHandlers.findDropped(inherited, fleet.nodes().keySet(), request, loaded)
+            LeftoverHandlers.findDropped(
+                            engine.store(), inherited, fleet.nodes().keySet(), request, loaded)
                     .ifPresent(refusals::add);
             if (!refusals.isEmpty()) {
                 return new PlanResult.PreflightFailure(refusals);

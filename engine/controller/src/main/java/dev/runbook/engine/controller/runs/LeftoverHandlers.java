@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +44,12 @@ public final class LeftoverHandlers {
     /** Returns the hosts on which the earlier runs of a file with the same inventory have left a handler due, by its name. */
     public static Map<String, List<String>> find(RunStore store, Path runbook, RunbookLoadRequest request)
             throws UsageException {
+        return find(store, runbook, request, new HashMap<>());
+    }
+
+    /** @param runs receives the ID of the newest run that has left each handler due */
+    private static Map<String, List<String>> find(
+            RunStore store, Path runbook, RunbookLoadRequest request, Map<String, String> runs) throws UsageException {
         var environment = request.environment();
         var file = environment.workingDirectory().resolve(runbook).normalize();
         var inventories = normalize(request.inventories().stream()
@@ -80,8 +87,8 @@ public final class LeftoverHandlers {
                 }
             }
             // A copy may serve another site with the same host names, so its success clears no handler of these files.
-            addDue(store, own, due);
-            addDue(store, all, due);
+            addDue(store, own, due, runs);
+            addDue(store, all, due, runs);
         } catch (IOException e) {
             throw new UsageException("cannot look for the due handlers of earlier runs: " + e.getMessage());
         }
@@ -98,7 +105,8 @@ public final class LeftoverHandlers {
     }
 
     /** A run takes over the handlers of its hosts, so the newest run that has a record of them decides. */
-    private static void addDue(RunStore store, List<Run> newestFirst, Map<String, List<String>> due)
+    private static void addDue(
+            RunStore store, List<Run> newestFirst, Map<String, List<String>> due, Map<String, String> runs)
             throws IOException {
         var decided = new HashSet<String>();
         for (var run : newestFirst) {
@@ -111,8 +119,12 @@ public final class LeftoverHandlers {
                 hosts.removeAll(decided);
                 store.findRevertingRun(run.id()).ifPresent(revert -> hosts.removeAll(listHosts(store, revert)));
                 listDue(run.events())
-                        .forEach((handler, notified) ->
-                                notified.stream().filter(hosts::contains).forEach(host -> add(due, handler, host)));
+                        .forEach((handler, notified) -> notified.stream()
+                                .filter(hosts::contains)
+                                .forEach(host -> {
+                                    add(due, handler, host);
+                                    runs.putIfAbsent(handler, run.id());
+                                }));
                 if (run.state().isStopped() && hasInterpreterReport(run.events(), run.state())) {
                     decided.addAll(hosts);
                 }
@@ -248,16 +260,18 @@ public final class LeftoverHandlers {
 
     /** Returns an error if a run on the given hosts would succeed without a handler that it has inherited. */
     public static Optional<Problem> findDropped(
+            RunStore store,
             InheritedHandlers inherited,
             Collection<String> hosts,
             RunbookLoadRequest request,
-            RunbookLoadResult.LoadedRunbook loaded) {
-        var dropped = new ArrayList<String>();
+            RunbookLoadResult.LoadedRunbook loaded)
+            throws UsageException {
+        var dropped = new TreeMap<String, String>();
         inherited.due().forEach((handler, notified) -> {
             var missing = new TreeSet<>(notified);
             missing.removeIf(host -> !hosts.contains(host) || inherited.isFound(handler, host));
             if (!missing.isEmpty()) {
-                dropped.add("\"" + handler + "\" on " + String.join(", ", missing));
+                dropped.put(handler, "\"" + handler + "\" on " + String.join(", ", missing));
             }
         });
         var codes = new ArrayList<>(
@@ -271,10 +285,19 @@ public final class LeftoverHandlers {
                         request, !loaded.runbook().inputs().isEmpty()))
                 .withInputs("allow=" + String.join(",", codes))
                 .with(RecordedArguments.of(request, loaded).listSelectionOptions());
+        var runs = new TreeMap<String, String>();
+        var _ = find(store, request.runbook(), request, runs);
+        runs.keySet().retainAll(dropped.keySet());
+        var resumes = runs.values().stream()
+                .distinct()
+                .map(run -> SuggestedCommand.of("resume", run).inBackticks())
+                .collect(Collectors.joining(" and "));
         return Optional.of(Problem.onCommandLine(
                 AllowedProblems.HANDLER_DUE,
-                "an earlier run has left handlers due that this run may not execute: " + String.join("; ", dropped),
-                "resume that run, or give the play handlers of these names that depend on no result. To drop those that this run does not reach, do their work by hand, and run "
+                "an earlier run has left handlers due that this run may not execute: "
+                        + String.join("; ", dropped.values()),
+                "continue that run with " + resumes
+                        + ", or give the play handlers of these names that depend on no result. To drop those that this run does not reach, do their work by hand, and run "
                         + command.inBackticks()));
     }
 }

@@ -1,8 +1,8 @@
 package dev.runbook.engine.controller.stages;
 
-import dev.runbook.api.model.ActionResult;
-import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.Action;
+import dev.runbook.api.action.RunCommandAction;
+import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SuggestedCommand;

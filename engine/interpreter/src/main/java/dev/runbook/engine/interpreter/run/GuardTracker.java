@@ -1,10 +1,8 @@
 package dev.runbook.engine.interpreter.run;
 
-import java.util.Deque;
-import java.util.stream.Stream;
-import dev.runbook.engine.interpreter.model.PlayNode;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.engine.formats.yaml.YamlValue;
+import dev.runbook.engine.interpreter.model.PlayNode;
 import dev.runbook.engine.interpreter.model.Task;
 import dev.runbook.engine.interpreter.modules.ControlCall;
 import dev.runbook.engine.interpreter.variables.TaskScope;
@@ -12,12 +10,14 @@ import dev.runbook.engine.language.StepWhenCondition.TaskCondition;
 import dev.runbook.engine.language.TaskOrigin;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Finds the guards of a task, which are the reading tasks whose results may decide whether the task runs. It follows the
@@ -139,7 +139,8 @@ final class GuardTracker {
 
     private static Stream<YamlValue.Mapping> streamTasks(List<PlayNode> nodes) {
         return nodes.stream().flatMap(node -> switch (node) {
-            case PlayNode.Single(var task) -> Stream.concat(task.parents().stream().skip(1), Stream.of(task.own()));
+            case PlayNode.Single(var task) ->
+                Stream.concat(task.parents().stream().skip(1), Stream.of(task.own()));
             case PlayNode.Block(var _, var tasks, var rescue, var always) ->
                 Stream.of(tasks, rescue, always).flatMap(GuardTracker::streamTasks);
             case PlayNode.RoleRun role -> streamTasks(role.tasks());

@@ -1,6 +1,5 @@
 package dev.runbook.engine.runtime.execute;
 
-import java.util.HashSet;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.step.StepExecutionRole;
@@ -8,6 +7,7 @@ import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.journal.StepState;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -63,7 +63,8 @@ public final class StaleCheckFinder {
                 hasChanged = true;
                 tasksOfLaterBatch.addAll(laterTasks);
             } else if (isFinished && isCheckStep(step, listNormalActions(step)) && !hasUsedResult(step)) {
-                if (hasChanged && step.location().filter(tasksOfLaterBatch::contains).isEmpty()) {
+                if (hasChanged
+                        && step.location().filter(tasksOfLaterBatch::contains).isEmpty()) {
                     checks.addFirst(step);
                 }
                 step.location().ifPresent(laterTasks::add);
