@@ -34,7 +34,7 @@ final class BackupAcceptCommand extends AbstractBackupReadingCommand {
 
     @Override
     protected ExitCode execute(Terminal terminal) throws IOException, UsageException {
-        // A command without a name could be scheduled, and would then accept every future loss.
+        // The backup's name is required. Otherwise, a scheduled command would accept every future loss.
         if (!(BackupLocation.parse(text).choice() instanceof BackupNameSelector)) {
             throw new UsageException(text + " does not name a backup; append the name of the backup with the new data,"
                     + " which `runbook backups list STORE` shows");

@@ -141,7 +141,7 @@ final class BackupCopyCommand extends AbstractBackupReadingCommand {
             }
             logs.put(new LogCopier(source, target, log, base), cluster.name());
         }
-        // A deleted backup that is copied into its own store shows nobody anything new.
+        // Copying a deleted backup back into its own store exposes no data to new readers.
         if (!unencrypted && !source.url().equals(target.url())) {
             requireEncryption(backups.stream()
                     .filter(copier::addsUnencryptedPart)

@@ -94,7 +94,7 @@ public sealed interface StepWhenCondition {
         /** The role of a step whose result is registered under the name of a secret. */
         public static final StepExecutionRole PRINTS_SECRET = new StepExecutionRole("PRINTS_SECRET");
 
-        /** Stands for every read of a run, where a forecast has not seen the tasks that could tell the guards. */
+        /** Matches every read of a run. It is the guard of a task whose real guards may be in a file that the forecast has not read. */
         public static final TaskOrigin ANY_READ = new TaskOrigin("any read", "");
 
         public TaskCondition(Map<String, HostTask> hosts, Optional<TaskOrigin> origin) {

@@ -8,7 +8,7 @@ import java.util.Set;
 public final class SudoLogException extends ShellRefusedException {
     public static final String CODE = "sudo-io-log";
 
-    /** The commands that accept the log with an input. */
+    /** The commands that support {@code -e allow=sudo-io-log}. */
     private static final Set<String> ACCEPTING_COMMANDS = Set.of("plan", "apply", "resume", "revert", "doctor");
 
     /** Creates the exception. {@code data} is a noun phrase, and contains no confidential value. */

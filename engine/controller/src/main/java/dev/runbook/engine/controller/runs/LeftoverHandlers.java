@@ -86,7 +86,8 @@ public final class LeftoverHandlers {
                     }
                 }
             }
-            // A copy may serve another site with the same host names, so its success clears no handler of these files.
+            // A copy of the playbook may manage another site with the same host names, so its success clears no due
+            // handler.
             addDue(store, own, due, runs);
             addDue(store, all, due, runs);
         } catch (IOException e) {
@@ -104,7 +105,7 @@ public final class LeftoverHandlers {
         }
     }
 
-    /** A run takes over the handlers of its hosts, so the newest run that has a record of them decides. */
+    /** Adds the due handlers of each host from the newest run that recorded them. That run has inherited the older handlers. */
     private static void addDue(
             RunStore store, List<Run> newestFirst, Map<String, List<String>> due, Map<String, String> runs)
             throws IOException {
@@ -175,7 +176,7 @@ public final class LeftoverHandlers {
         return events.getLast() instanceof RunEvent.RunEnded ended && ended.ending() == ending;
     }
 
-    /** An unfinished run has lost its locks if another run can start, and then keeps its changes too. */
+    /** Returns whether a run has neither succeeded nor rolled back, so that its changes remain on the hosts. */
     private static boolean keepsChanges(List<RunEvent> events, RunState state) {
         return state.plan().isPresent()
                 && !hasEndedAs(events, RunEvent.ExitState.ROLLED_BACK)

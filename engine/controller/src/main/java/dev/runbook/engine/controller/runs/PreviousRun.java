@@ -158,7 +158,7 @@ public final class PreviousRun {
         return new PreviousRun(id, events, Optional.of(taken.claim()), Optional.of(lock));
     }
 
-    /** Throws if the run would continue within a block whose {@code always} section may have taken back what the block needs. */
+    /** Throws if the run would continue within a block whose {@code always} section may have undone a prerequisite of the block. */
     public void requireNoChangeByAlways() throws UsageException {
         if (!state().isStopped() || allowedProblems.contains(AllowedProblems.ALWAYS_HAS_RUN)) {
             return;

@@ -103,7 +103,7 @@ public sealed interface RemainingWork {
             arguments = List.copyOf(arguments);
         }
 
-        /** Hosts store no values of inputs. */
+        /** Returns the command in two forms. The form that hosts store has placeholders for the values of inputs. */
         @Override
         public Map<String, String> toOptions() {
             var outline = new ArrayList<String>();

@@ -506,7 +506,7 @@ final class FinishedWork {
                 .filter(text -> !text.isEmpty());
     }
 
-    /** Asks the hosts, because the text of a command need not name the files that the command writes. */
+    /** Queries the hosts, because the text of a command does not have to name the files that the command writes. */
     void noteChangedFiles(WrittenFileCheck check) throws IOException {
         for (var work : rewrites) {
             if (check.hasOtherContent(work.host(), work.path().orElseThrow(), work.task())) {

@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repeats the reads that guard the remaining work of a run, and refuses a resume if that work may rest on an old answer.
- * Keeps the answers to compare with in the run's file of reads.
+ * Repeats the reads that guard the remaining tasks of a run, and refuses a resume if those tasks may depend on a stale result.
+ * The earlier results are stored in the file at {@link RunStore#readsPath}.
  */
 public final class ReadGuard {
     private static final Logger LOG = LoggerFactory.getLogger(ReadGuard.class);
@@ -55,7 +55,7 @@ public final class ReadGuard {
         this.sources = sources;
     }
 
-    /** Throws if a run whose tasks cannot be evaluated has a step left that rests on a read. */
+    /** Throws if a remaining step depends on a read. Call this method if the tasks of the run cannot be evaluated again. */
     public static void requireNoGuardedSteps(PreviousRun run, String reason) throws UsageException {
         var options = run.resumeOptions();
         var step = findGuardedStep(run.state());
@@ -85,7 +85,7 @@ public final class ReadGuard {
                 && !state.plan().orElseThrow().isSuperseded(step.index());
     }
 
-    /** Returns the sources with which the run of a saved plan has started, if it has had them. */
+    /** Returns the sources that were recorded when a saved plan was applied, or empty if none were recorded. */
     static Optional<RunSources> readSources(RunStore store, String run) throws IOException {
         if (!Files.exists(store.readsPath(run))) {
             return Optional.empty();
@@ -128,7 +128,8 @@ public final class ReadGuard {
         try {
             write(tasks.observeStop(reader));
         } catch (PlaybookHostReader.UnreadableHostException | IOException | UncheckedIOException e) {
-            // The report of the stop matters more. A resume then compares with the answers that the tasks have used.
+            // This failure must not hide why the run stopped. A resume then compares with the results that the tasks
+            // used.
             LOG.debug("cannot record the reads at the stop", e);
         }
     }
@@ -150,7 +151,8 @@ public final class ReadGuard {
             var refusal = check(stored, state, correction, replayed, options, restoreSecrets)
                     .or(() -> findFailingCheck(state, options, restoreSecrets));
             if (refusal.isEmpty()) {
-                // The run goes on to change the hosts, so the answers of this stop no longer separate its changes.
+                // The resumed run changes the hosts again, so the results that were recorded at the stop become
+                // obsolete.
                 write(Reevaluation.Stop.ofRunningRun(stored.planned()));
             }
             return refusal;
@@ -294,7 +296,7 @@ public final class ReadGuard {
         return all;
     }
 
-    /** No evaluation can decide a task that also depends on a command, so every change of its guards counts. */
+    /** Finds a changed guard of a task that also depends on a command. Such a task cannot be evaluated in advance. */
     private static Optional<PlanChange> findUndecidedChange(
             FirstStageReader reads, Answers before, List<Decisions.Guarded> remaining) {
         var undecided =
@@ -308,7 +310,7 @@ public final class ReadGuard {
                 .map(task -> Decisions.describeChange(task.decision()));
     }
 
-    /** Repeats the guards that were no steps, and whose arguments come from a result. */
+    /** Repeats the guards that the interpreter has read without a step, and whose arguments depend on a task's result. */
     private Optional<PlanChange> findChangedRead(
             Map<String, Set<HostReader.Read>> replayed,
             Answers recorded,
@@ -329,7 +331,7 @@ public final class ReadGuard {
         return Optional.empty();
     }
 
-    /** Repeats a read that was a step, if a remaining task rests on its result or no change has followed it. */
+    /** Repeats a reading step if a remaining task depends on its result, or if the run has made no change since that step. */
     private Optional<PlanChange> checkStep(
             RecordedReads.Step read,
             List<Decisions.Guarded> remaining,
@@ -346,7 +348,7 @@ public final class ReadGuard {
         }
         var name = read.step().describe();
         if (!read.command().isObservation()) {
-            // Many commands with `changed_when: false` have an effect.
+            // The command is not repeated, because many commands with `changed_when: false` do change the host.
             return refuseWithoutRead(
                     read.host(),
                     "a remaining task rests on the result of " + name + ", which is a command and does not run again",
@@ -396,7 +398,7 @@ public final class ReadGuard {
         return List.of(output.code(), output.stdout().replaceFirst("^\\d{10}\\.\\d{9}\n", ""));
     }
 
-    /** The steps of a runbook have no location, and a correction moves the tasks. */
+    /** Matches by name if the step has no location, as in a runbook, or if a correction may have moved the task. */
     private static boolean isStepOf(TaskOrigin task, RunPlan.Step step, boolean hasMoved) {
         return (step.location().isPresent() && !hasMoved)
                 ? step.location().get().equals(task.location())

@@ -17,9 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What the hosts have answered in all stages of a run, according to its results file.
+ * The results of the reads in all stages of a run, as stored in its results file.
  *
- * @param steps the finished steps that only read, and whose results or whose success later tasks may rest on
+ * @param steps the finished read-only steps on whose output or success later tasks may depend
  */
 record RecordedReads(Answers answers, List<Step> steps, boolean isCorrected) {
     /** One read on one host. {@code output} is empty if the interpreter has not got it yet. */

@@ -176,7 +176,7 @@ record Reevaluation(
         }
     }
 
-    /** A read that has yet to run gets the new value anyway, unless an earlier batch has made that read. */
+    /** Returns the locations of the reads that have run in any batch. A pending read gets the current value anyway. */
     private static Set<String> listFinishedReads(Set<String> laterReads, FinishedTasks finished, RunState state) {
         var repeated = new HashSet<>(laterReads);
         state.listPlannedSteps()

@@ -22,7 +22,7 @@ public final class ForecastLimits {
         return mayUseAnyHost;
     }
 
-    /** Returns whether there is a file of tasks that only the run can name. */
+    /** Returns whether the playbook includes a task file whose name is known only during the run. */
     public boolean hasUnreadTasks() {
         return hasUnreadTasks;
     }

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  */
 record HandlerNotifications(
         PlayScopes scopes, InheritedHandlers inherited, Map<List<String>, Task> takenOver, List<Task> doubtful) {
-    /** Only its name identifies an inherited handler, so each play that has such a handler takes it over once. */
+    /** An inherited handler is identified only by its name, so each play with a handler of that name runs the handler once. */
     HandlerNotifications(PlayScopes scopes, InheritedHandlers inherited) {
         this(scopes, inherited, new HashMap<>(), new ArrayList<>());
     }
@@ -65,7 +65,7 @@ record HandlerNotifications(
         });
     }
 
-    /** Counts an inherited handler as executed, unless a result decides whether the run gets here. */
+    /** Marks an inherited handler as found, unless a task's result decides whether the run reaches the handler. */
     void noteRun(Task handler, HostState host) {
         if (host.doubt.isEmpty() && host.possibleExit.isEmpty() && !doubtful.contains(handler)) {
             inherited.due().keySet().stream()

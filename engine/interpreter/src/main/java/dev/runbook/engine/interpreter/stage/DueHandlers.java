@@ -57,7 +57,7 @@ public final class DueHandlers {
                 hosts.forEach(host -> events.add(new Event(handler, host, 0, Optional.of(Trigger.ALWAYS)))));
     }
 
-    /** Replaces an inherited notification with one of the handler that its name stands for. */
+    /** Replaces an inherited notification, which has only a name, with a notification of the matching handler. */
     public void recordTakeover(String inherited, Task handler, String host) {
         events.add(new Event(inherited, host, writer.nextIndex(), Optional.empty()));
         recordNotification(handler, host, Trigger.ALWAYS, List.of());

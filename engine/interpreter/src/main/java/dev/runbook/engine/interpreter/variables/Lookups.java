@@ -128,7 +128,8 @@ record Lookups(TaskScope scope) {
                                         .asPredicate()));
             case "file" ->
                 streamNames(terms)
-                        // The name of the file decides, without its directory and its extension.
+                        // The file name, without its directory and extension, determines whether the content is a
+                        // secret.
                         .map(file -> SecretNames.note(
                                 file.replaceAll(".*/|(?<=\\w)\\.\\w+$", ""),
                                 files.readText(scope.locateFile("files", file))))

@@ -199,7 +199,7 @@ final class AnsibleVarsFileLoader {
         }
     }
 
-    /** Puts the mark last, because the file may override every variable before the mark. */
+    /** Appends the marker of an unreadable file, because that file may override every earlier variable. */
     private static void markUnreadable(SourceText encryptedFile, Map<String, YamlValue> vars) {
         merge(Map.of(InventoryHost.UNREADABLE_FILE, createPlaceholder(encryptedFile)), vars);
     }

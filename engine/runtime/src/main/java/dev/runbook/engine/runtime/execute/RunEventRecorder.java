@@ -61,7 +61,7 @@ final class RunEventRecorder {
         throw writeError.orElseThrow();
     }
 
-    /** The output is journaled and printed before any task reads the variable whose name makes it a secret. */
+    /** Masks output that is registered under a secret's name now, because it is journaled and printed before a task reads it. */
     private void noteSecretOutput(RunEvent event) {
         if (event instanceof RunEvent.ActionEnded ended
                 && state.plan()

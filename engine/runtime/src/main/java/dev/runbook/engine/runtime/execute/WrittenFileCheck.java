@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Asks a host whether a file has got content during a run that no file step of the run has written. */
+/** Checks whether something other than the file steps of a run has changed a file during that run. */
 public record WrittenFileCheck(NodeSet fleet, String run, RunState state) {
     /** The host hashes each file. */
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
@@ -54,7 +54,7 @@ public record WrittenFileCheck(NodeSet fleet, String run, RunState state) {
                         path -> new ShellQuery(RevertPathAction.checkContent(run, path, listRecords(host, path))))
                 .toList();
         try {
-            // A host that cannot tell counts as changed.
+            // If the query fails, the file counts as changed.
             return !fleet.node(host).query(queries, TIMEOUT).stream()
                     .allMatch(result -> result instanceof HostQueryResult.TextResult(var text) && text.isBlank());
         } catch (NodeUnreachableException e) {

@@ -194,7 +194,7 @@ public sealed interface RecoverySource {
             return false;
         }
         var status = host.memberStatus().orElseThrow();
-        // The revisions of another cluster stand for other writes.
+        // The revisions of different clusters are not comparable.
         var hosts = cluster.hosts().values().stream()
                 .filter(other -> ofMember(other).stream()
                         .allMatch(data ->

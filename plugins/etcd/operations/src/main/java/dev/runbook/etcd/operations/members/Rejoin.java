@@ -217,7 +217,7 @@ public record Rejoin(
         return reached;
     }
 
-    /** Returns the record with which a resume joins the given members. */
+    /** Returns the journal record that lets a resume join the given members. */
     RemainingWork describeRemainingWork(List<String> remaining, boolean isConfirmed) {
         var inputs = new ArrayList<>(List.of("member=" + String.join(",", remaining)));
         facts.forSteps().historyOrNone().survivor().ifPresent(host -> inputs.add("survivor=" + host));

@@ -144,7 +144,7 @@ record EarlierHostFilesCheck(String backup, ControlPlaneConfigTemplate files) {
                                 : keys.get().decrypt(key.keyAsString().getBytes(ISO_8859_1), value),
                         ISO_8859_1);
             } catch (EncryptionConfiguration.DecryptionException _) {
-                // The pre-flight checks report a missing key, and only a running plugin has the keys of a KMS.
+                // Skip the value. The pre-flight checks report a missing key, and KMS keys are not available here.
                 return "";
             }
         };

@@ -110,7 +110,7 @@ public record SingleWriterProbe(
                 return new Compared(pods, !pods.isEmpty() && answers(node));
             }
             best = best instanceof Compared ? best : found;
-            // Only an API server that answers can be writing through another member.
+            // The other members matter only if the API server responds, because it may then write through one of them.
             if (!answers(node)) {
                 return best;
             }

@@ -83,7 +83,7 @@ public final class SingleWriterRule implements PlanRule {
         return facts.with(new Comparisons(all));
     }
 
-    /** Returns empty for an invalid snapshot, which its step reports, and if no member has a write that it lacks. */
+    /** Returns empty if the snapshot is invalid, which the restore step reports, or if it has all writes of the members. */
     private static Optional<RestoredVolumes> readSnapshot(Path path, String prefix, FactSources sources)
             throws NodeUnreachableException {
         var reader = CachingSnapshotReader.of(sources.files());

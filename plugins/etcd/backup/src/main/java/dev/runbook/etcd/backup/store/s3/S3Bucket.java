@@ -148,7 +148,7 @@ record S3Bucket(
         return page;
     }
 
-    /** Returns the error for a response that reports success, but lacks a part. */
+    /** Returns the error for a response that reports success, but is incomplete. */
     static AwsServiceException createInvalidResponseError(String code, String message) {
         return S3Exception.builder()
                 .statusCode(200)

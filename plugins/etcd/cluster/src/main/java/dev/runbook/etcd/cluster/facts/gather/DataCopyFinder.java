@@ -49,7 +49,7 @@ public record DataCopyFinder(CachingHostQueryClient host, MemberFacts member) {
         var copies = new ArrayList<MemberDataOnDisk>();
         int retained = 0;
         for (var candidate : newestFirst) {
-            // The time of a copy that somebody has made says nothing about its data, so all such copies are read.
+            // The modification time of a manual copy does not show how new its data is, so all manual copies are read.
             if (candidate.run().isPresent() ? retained >= MAX_COPIES : isOfSecondEtcd(candidate)) {
                 continue;
             }
