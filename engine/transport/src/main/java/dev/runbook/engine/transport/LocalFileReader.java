@@ -73,6 +73,10 @@ public final class LocalFileReader implements ControllerFileAccess {
         return Files.exists(path, LinkOption.NOFOLLOW_LINKS);
     }
 
+    public boolean isRegularFile(Path path) {
+        return Files.isRegularFile(path);
+    }
+
     @Override
     public boolean isDirectory(Path path) {
         return Files.isDirectory(path);

@@ -21,6 +21,7 @@ import dev.runbook.engine.language.inventory.InventoryHost;
 import dev.runbook.engine.runtime.facts.FactCollector;
 import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.engine.transport.ChangedHostKeyException;
+import dev.runbook.engine.transport.LocalFileReader;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.engine.transport.ShellRefusedException;
 import dev.runbook.engine.transport.UnknownHostKeyException;
@@ -32,8 +33,6 @@ import dev.runbook.etcd.cluster.facts.PeerUrls;
 import dev.runbook.etcd.cluster.lineage.ClusterSide;
 import dev.runbook.etcd.cluster.planning.LiveEtcdCluster;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -172,11 +171,11 @@ public record Rejoin(
 
     /** Recognizes a copy of {@code rejoin.yml} by its text, because loading every runbook twice would be slow. */
     static boolean isRejoinFile(Path file) {
+        var files = new LocalFileReader();
         try {
+            // A pipe is no regular file, and can be read only once.
             return file.endsWith("rejoin.yml")
-                    || (Files.isRegularFile(file)
-                            && Files.readString(file, StandardCharsets.ISO_8859_1)
-                                    .contains("\ninputs_from: " + STOP_RUNBOOK));
+                    || (files.isRegularFile(file) && files.readText(file).contains("\ninputs_from: " + STOP_RUNBOOK));
         } catch (IOException _) {
             // The loader reports the unreadable file.
             return false;
