@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.AnsibleAnswers;
 import dev.runbook.AnsibleBinary;
+import dev.runbook.engine.controller.Engine;
 import dev.runbook.engine.controller.runs.RunResult;
+import dev.runbook.engine.controller.store.RunStore;
 import dev.runbook.engine.controller.testing.LocalShellsTestBase;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import java.io.IOException;
@@ -87,6 +89,8 @@ class TraceDifferentialTest extends LocalShellsTestBase {
 
     private void compare(Path playbook, Trace expected) throws Exception {
         problems.clear();
+        // With one state directory, a playbook would take over the handlers that the one before it has left due.
+        engine = new Engine(RunStore.forDirectory(playbook.resolve("state")), engine.connector(), engine.clock());
         RunResult result;
         try (var plan = prepare(Files.readString(playbook.resolve("site.yml")))) {
             assertThat(takeLogs(playbook).values()).as("logs after planning").allMatch(List::isEmpty);
