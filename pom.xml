@@ -776,6 +776,8 @@
       <!-- The static analysis, which takes three times as long as the compilation itself. Use it through ./test. -->
       <id>lint</id>
       <build>
+        <!-- The compiler would skip the classes of a plain build, which may also be running at the same time. -->
+        <directory>${project.basedir}/target/lint</directory>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>

@@ -6,9 +6,7 @@ import dev.runbook.cli.testing.CliRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -135,7 +133,7 @@ class TestScriptTest {
         var result = run("", "--all");
 
         assertThat(result.status()).isEqualTo(1);
-        assertThat(result.output()).containsSubsequence(" verify ", "[ERROR] A.java\ntest: FAILED: the format check");
+        assertThat(result.output()).containsSubsequence(" verify ", "[ERROR] A.java\ntest: FAILED: the lint checks");
         assertThat(run("", "--lint").status()).isEqualTo(1);
         assertThat(run("").status()).isZero();
     }
@@ -147,25 +145,6 @@ class TestScriptTest {
         assertThat(run("", "--all").status()).isEqualTo(1);
         assertThat(run("", "--lint").status()).isEqualTo(1);
         assertThat(run("").status()).isZero();
-    }
-
-    @Test
-    void recompilesOnlyClassesThatWereNotAnalyzed() throws Exception {
-        var analyzed = "module/target/classes/Analyzed.class";
-        var compiled = "module/target/test-classes/Compiled.class";
-        write(compiled, "");
-        writeScript("mvnw", "mkdir -p module/target/classes; touch " + analyzed);
-        run("", "--lint");
-        assertThat(checkout.resolve(compiled)).doesNotExist();
-
-        write(compiled, "");
-        Files.setLastModifiedTime(
-                checkout.resolve(compiled), FileTime.from(Instant.now().plusSeconds(60)));
-        writeScript("mvnw", PASSING_MAVEN);
-        run("", "--all");
-
-        assertThat(checkout.resolve(analyzed)).exists();
-        assertThat(checkout.resolve(compiled)).doesNotExist();
     }
 
     @Test
