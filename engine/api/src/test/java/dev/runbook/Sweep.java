@@ -7,7 +7,7 @@ import java.util.Random;
 
 /**
  * Selects the cases of a test that repeats one check for every fault or crash point. The full suite runs a fixed fifth
- * of the cases of a loop, and a tenth of a list. {@code -Dsweep=all} runs all of them, as the thorough part {@code sweeps} does for the tag {@code sweep}.
+ * of the cases of a loop, and a twentieth of a list. {@code -Dsweep=all} runs all of them, as the thorough part {@code sweeps} does for the tag {@code sweep}.
  */
 public final class Sweep {
     public static final boolean IS_COMPLETE = "all".equals(System.getProperty("sweep"));
@@ -16,7 +16,7 @@ public final class Sweep {
     public static final int STRIDE = IS_COMPLETE ? 1 : 5;
 
     /** The lists hold up to thousands of simulated scenarios, most of which differ only in their host. */
-    private static final int LIST_STRIDE = IS_COMPLETE ? 1 : 10;
+    private static final int LIST_STRIDE = IS_COMPLETE ? 1 : 20;
 
     private Sweep() {}
 

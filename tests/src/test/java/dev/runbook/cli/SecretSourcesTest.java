@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +47,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * markers for single sign-on tokens and role credentials.
  */
 @Tag("slow")
+@Order(1) // a long class
 class SecretSourcesTest {
     private static final Path FIXTURES = CliRunner.home().resolve("tests/src/test/resources/secrets");
     private static final String REPORTS =

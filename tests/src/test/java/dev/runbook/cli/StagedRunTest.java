@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Plans, applies and resumes playbooks with several stages through the command line, on one local host. */
 @Tag("slow")
+@Order(1) // a long class
 class StagedRunTest {
     /** The number of the journal record of the second stage, if the first stage has one action. */
     private static final int SECOND_STAGE_RECORD = 6;

@@ -68,6 +68,7 @@ import java.util.function.Supplier;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -82,6 +83,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 @Tag("slow")
 @SuppressWarnings("NullAway.Init") // set at the start of the week
+@Order(1) // a long class
 class ShippedWeekTest {
     private interface Event {
         void happen() throws Exception;

@@ -3,6 +3,7 @@ package dev.runbook.cli.differential;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.AnsibleAnswers;
+import dev.runbook.Sweep;
 import dev.runbook.cli.differential.ScenarioCheck.Observation;
 import dev.runbook.cli.differential.ScenarioCheck.Property;
 import dev.runbook.cli.differential.ScenarioCheck.Report;
@@ -26,9 +27,14 @@ import tools.jackson.core.type.TypeReference;
  */
 @Tag("slow")
 @Tag("ansible")
+@Tag("sweep")
 class FileStepsDifferentialTest {
     private static final long FIRST_SEED = Long.getLong("differential.seed", 1);
     private static final int COUNT = Integer.getInteger("differential.count", 20);
+
+    /** The full suite checks every second recorded sequence. */
+    private static final int STRIDE = Sweep.IS_COMPLETE || System.getProperty("differential.count") != null ? 1 : 2;
+
     private static final boolean SHRINK = Boolean.parseBoolean(System.getProperty("differential.shrink", "true"));
 
     @RegisterExtension
@@ -49,7 +55,7 @@ class FileStepsDifferentialTest {
                 new TypeReference<Ansible.Result>() {},
                 inputs -> Ansible.apply(directory, inputs));
         var reports = new ArrayList<Report>();
-        for (int index = 0; index < COUNT; index++) {
+        for (int index = 0; index < COUNT; index += STRIDE) {
             var report = ScenarioCheck.check(directory, scenarios.get(index), expected.get(index));
             reports.add(report);
             print(report);

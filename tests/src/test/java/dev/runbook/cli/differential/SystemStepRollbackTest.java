@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * rules for the time after a rollback, because the kit cannot run these steps locally.
  */
 @Tag("slow")
+@Order(1) // a long class
 class SystemStepRollbackTest {
     private static final String ARCHIVES = "/var/cache/apt/archives/";
     private static final String INSTALL_APP = "dpkg -i " + ARCHIVES + "app_1_all.deb";

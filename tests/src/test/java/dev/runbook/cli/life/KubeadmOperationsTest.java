@@ -205,8 +205,10 @@ class KubeadmOperationsTest {
         }
     }
 
+    /** The full suite rejoins a member under systemd and on simulated kubeadm hosts, and adds a member on kubeadm. */
     @Test
     @Order(6)
+    @Tag("thorough")
     void rejoinsMemberThatLostItsData() {
         cluster.awaitHealthy();
         var written = cluster.writeUniqueObject("written");
@@ -221,8 +223,10 @@ class KubeadmOperationsTest {
         assertThat(cluster.memberIds()).doesNotContainValue(oldId);
     }
 
+    /** The full suite upgrades under systemd and on simulated kubeadm hosts, and changes the manifests on kubeadm. */
     @Test
     @Order(7)
+    @Tag("thorough")
     void upgradesEtcdWithoutLosingWrites() throws IOException {
         var version = EtcdTestBinaries.NEXT_PATCH_VERSION;
         EtcdTestBinaries.importImage(

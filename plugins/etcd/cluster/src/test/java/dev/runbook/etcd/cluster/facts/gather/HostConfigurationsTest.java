@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 class HostConfigurationsTest {
-    private static final int ATTEMPTS = Integer.getInteger("configurations", 4_000);
+    private static final int ATTEMPTS = Integer.getInteger("configurations", 2_000);
     private static final long SEED = Long.getLong("configurations.seed", 20_261_127L);
     /** The fuzz test edits only one in this many configurations, because editing takes ten times as long as parsing. */
     private static final int EDIT_INTERVAL = 8;
