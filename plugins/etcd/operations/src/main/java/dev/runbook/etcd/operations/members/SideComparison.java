@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * Finds the keys that an obsolete member has written after the fork, which is the last revision that both sides share,
@@ -154,13 +155,25 @@ final class SideComparison {
 
     /** Returns the last revision that was taken over by the restore which excluded the obsolete members, or 0. */
     private long findRestoredRevision() {
-        return answer.lineage().records().stream()
-                .filter(record -> record.excluded().stream()
-                        .anyMatch(member -> member.id().filter(this::isObsolete).isPresent()))
+        return streamExcludingRecords()
                 .flatMap(record -> record.restore().stream())
                 .mapToLong(ClusterRecord.RestoredRevisions::snapshot)
                 .min()
                 .orElse(0);
+    }
+
+    private Stream<ClusterRecord> streamExcludingRecords() {
+        return answer.lineage().records().stream()
+                .filter(record -> record.excluded().stream()
+                        .anyMatch(member -> member.id().filter(this::isObsolete).isPresent()));
+    }
+
+    /** Returns whether the recovery has left a member behind. Such a member may have joined the current cluster since. */
+    private boolean wasLeftBehind(String memberId) {
+        return isObsolete(memberId)
+                || streamExcludingRecords()
+                        .flatMap(record -> record.excluded().stream())
+                        .anyMatch(member -> member.id().equals(Optional.of(memberId)));
     }
 
     private boolean isObsolete(String memberId) {
@@ -218,7 +231,7 @@ final class SideComparison {
             }
             hasWrites |= !entries.getRequest(index).listPuts().isEmpty();
             var member = entries.findStartedMember(index);
-            if (member.isPresent() && !isObsolete(member.get())) {
+            if (member.isPresent() && !wasLeftBehind(member.get())) {
                 restart = Long.MAX_VALUE;
                 hasWrites = true;
             } else if (member.isPresent() && !hasWrites && started.add(member.get()) && started.size() == majority) {

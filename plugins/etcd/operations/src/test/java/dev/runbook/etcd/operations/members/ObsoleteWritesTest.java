@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -76,8 +77,11 @@ class ObsoleteWritesTest {
         start("a", "b", "c");
         put("a", "changed", "deleted", "shared", "changed-by-current", "deleted-by-current");
         long fork = readStatus("a").revision();
-        var excluded = new ClusterRecord.ExcludedMember(
-                "b", List.of(), Optional.of(readStatus("b").memberId()));
+        var excluded = new ArrayList<ClusterRecord.ExcludedMember>();
+        for (var name : List.of("b", "c")) {
+            excluded.add(new ClusterRecord.ExcludedMember(
+                    name, List.of(), Optional.of(readStatus(name).memberId())));
+        }
         // A log records a commit only with its next entry, and --force-new-cluster drops what is not recorded.
         run("a", "lease", "grant", "600");
         run("a", "lease", "grant", "600");
@@ -115,7 +119,7 @@ class ObsoleteWritesTest {
                 "run",
                 "new",
                 List.of(),
-                List.of(excluded),
+                excluded,
                 List.of(),
                 Optional.of(new ClusterRecord.RestoredRevisions(fork, fork))));
         var lost = List.of(
@@ -134,6 +138,10 @@ class ObsoleteWritesTest {
                 .containsAll(lost)
                 .endsWith(late)
                 .hasSize(4);
+
+        assertThat(read(Set.of("b")).describe())
+                .as("after c has left the obsolete side")
+                .endsWith(late);
 
         run("b", "compact", "--physical", Long.toString(readStatus("b").revision()));
         kill("c");
@@ -230,6 +238,10 @@ class ObsoleteWritesTest {
     }
 
     private ObsoleteWrites read() throws Exception {
+        return read(Set.of("b", "c"));
+    }
+
+    private ObsoleteWrites read(Set<String> obsolete) throws Exception {
         var fleet = new NodeSet(nodes);
         var hosts = new LinkedHashMap<String, HostFacts>();
         for (var name : peers.keySet()) {
@@ -248,6 +260,7 @@ class ObsoleteWritesTest {
         if (!side.hosts().contains("c")) {
             members.add(ObservedMember.ofStatus("c", side.clusterId(), "c", List.of(), Optional.empty(), List.of(), 2));
         }
+        members.removeIf(member -> !obsolete.contains(member.name()));
         return ObsoleteWrites.read(fleet, cluster, new ClusterSide(side.clusterId(), members), _ -> Optional.empty());
     }
 
