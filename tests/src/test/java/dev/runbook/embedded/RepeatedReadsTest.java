@@ -398,6 +398,7 @@ class RepeatedReadsTest extends LocalShellsTestBase {
             strings = {
                 "changed_when: false",
                 "changed_when: false, register: unused",
+                "changed_when: false, register: shown}\n  - {debug: {var: shown.rc}",
                 "changed_when: false, register: seen, failed_when: seen.rc != 0"
             })
     void resumeRefusesACheckThatIsACommand(String keywords) throws Exception {
@@ -412,10 +413,14 @@ class RepeatedReadsTest extends LocalShellsTestBase {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", ", register: unused"})
-    void resumeRepeatsAReadOnlyCheckThatAChangeHasFollowed(String keywords) throws Exception {
-        var run = apply(PLAY + "  - {command: {argv: [test, '!', -e, DIR/data/new.yml], read_only: true}" + keywords
-                        + "}\n" + STOP + "  - shell: echo >DIR/out")
+    @ValueSource(
+            strings = {
+                "{command: {argv: [test, '!', -e, DIR/data/new.yml], read_only: true}}",
+                "{command: {argv: [test, '!', -e, DIR/data/new.yml], read_only: true}, register: unused}",
+                "{wait_for: {path: DIR/data/new.yml, state: absent}}"
+            })
+    void resumeRepeatsAReadOnlyCheckThatAChangeHasFollowed(String check) throws Exception {
+        var run = apply(PLAY + "  - " + check + "\n" + STOP + "  - shell: echo >DIR/out")
                 .run();
         Files.createFile(directory.resolve("ready"));
         changeFiles();
@@ -424,6 +429,18 @@ class RepeatedReadsTest extends LocalShellsTestBase {
         assertThat(directory.resolve("out")).doesNotExist();
 
         Files.delete(directory.resolve("data/new.yml"));
+        assertThat(resume(run)).isInstanceOf(RunOutcome.SuccessOutcome.class);
+    }
+
+    @Test
+    void resumeDoesNotRepeatAWaitForTheEffectOfAChange() throws Exception {
+        var run = apply(PLAY + """
+                  - shell: rm DIR/data/old.yml
+                  - wait_for: {path: DIR/data/old.yml, state: absent}
+                  - shell: touch DIR/data/old.yml
+                """ + STOP).run();
+        Files.createFile(directory.resolve("ready"));
+
         assertThat(resume(run)).isInstanceOf(RunOutcome.SuccessOutcome.class);
     }
 

@@ -59,6 +59,8 @@ is_drained() { # filter...
 
 delay=$1 limit=$2 interval=$3 message=$4
 shift 4
+# A resume only asks whether the condition still holds.
+[ -z "${RUNBOOK_NO_WAIT:-}" ] || delay=0 limit=0
 read_centiseconds
 start=$now elapsed=$delay
 sleep "$delay"

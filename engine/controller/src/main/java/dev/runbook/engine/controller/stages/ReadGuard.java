@@ -1,10 +1,12 @@
 package dev.runbook.engine.controller.stages;
 
 import dev.runbook.api.action.Action;
+import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.runs.PreviousRun;
@@ -22,6 +24,7 @@ import dev.runbook.engine.transport.Node;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +40,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class ReadGuard {
     private static final Logger LOG = LoggerFactory.getLogger(ReadGuard.class);
+
+    /** The environment variable that makes the script of a wait test its condition only once. */
+    private static final String NO_WAIT = "RUNBOOK_NO_WAIT";
+
     private static final String STOP = "stop";
 
     private final RunStore store;
@@ -253,7 +260,8 @@ public final class ReadGuard {
 
     /**
      * Repeats the {@code read_only} commands that have passed before a change. The executor does not repeat them, because
-     * only the operator knows whether the run itself has made such a check fail.
+     * only the operator knows whether the run itself has made such a check fail. A wait or a request is repeated too,
+     * unless it follows a change, whose effect it may have awaited.
      */
     private Optional<PlanChange> findFailingCheck(RunState state, ResumeOptions options, Runnable restoreSecrets) {
         if (options.allows(AllowedProblems.READ_CHANGED)) {
@@ -261,9 +269,10 @@ public final class ReadGuard {
         }
         restoreSecrets.run();
         for (var step : StaleCheckFinder.findChecksBeforeChange(state.plan().orElseThrow(), state)) {
+            boolean isPrecondition = !StaleCheckFinder.followsChange(step, state);
             for (var entry : step.actions().entrySet()) {
                 var commands = entry.getValue().stream()
-                        .filter(ReadGuard::isAuthorsCommand)
+                        .flatMap(action -> findRepetition(action, isPrecondition).stream())
                         .toList();
                 var node = tasks.fleet().nodes().get(entry.getKey());
                 if (node != null
@@ -280,10 +289,29 @@ public final class ReadGuard {
         return Optional.empty();
     }
 
-    private static boolean isAuthorsCommand(Action action) {
-        return action instanceof RunCommandAction command
-                && !command.isReadOfModule()
-                && command.options().filter(given -> given.request().isEmpty()).isPresent();
+    private static Optional<RunCommandAction> findRepetition(Action action, boolean isPrecondition) {
+        if (!(action instanceof RunCommandAction command)
+                || !command.isObservation()
+                || command.options().isEmpty()) {
+            return Optional.empty();
+        }
+        var options = command.options().get();
+        if (!command.isReadOfModule()) {
+            return Optional.of(command)
+                    .filter(_ -> isPrecondition || options.request().isEmpty());
+        }
+        var environment = new HashMap<>(options.environment());
+        environment.put(NO_WAIT, SecretText.of("1"));
+        return Optional.of(command.withOptions(new CommandOptions(
+                        environment,
+                        options.okCodes(),
+                        options.repeatable(),
+                        options.discardsOutput(),
+                        options.request(),
+                        options.resultName(),
+                        options.concealed(),
+                        options.background())))
+                .filter(_ -> isPrecondition);
     }
 
     private static Set<TaskOrigin> listReadingTasks(

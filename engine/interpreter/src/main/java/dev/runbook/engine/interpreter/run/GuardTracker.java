@@ -8,6 +8,7 @@ import dev.runbook.engine.interpreter.modules.ControlCall;
 import dev.runbook.engine.interpreter.variables.TaskScope;
 import dev.runbook.engine.language.StepWhenCondition.TaskCondition;
 import dev.runbook.engine.language.TaskOrigin;
+import dev.runbook.engine.language.TaskSyntax;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -122,7 +123,10 @@ final class GuardTracker {
                         && !hasUsedResult(task);
     }
 
-    /** Searches the play and the open task files. A result that only a template or a later play uses counts as unused. */
+    /**
+     * Searches the play and the open task files. A result that only {@code debug}, a template or a later play uses counts
+     * as unused.
+     */
     private boolean hasUsedResult(Task task) {
         var variable = task.findRegister().orElse(null);
         if (variable == null) {
@@ -131,10 +135,24 @@ final class GuardTracker {
         var name = Pattern.compile("\\b" + Pattern.quote(variable) + "\\b");
         var own = task.own().streamScalars().map(YamlValue::position).toList();
         return Stream.concat(task.parents().stream(), openLists.stream().flatMap(GuardTracker::streamTasks))
-                .flatMap(YamlValue::streamScalars)
+                .flatMap(GuardTracker::streamScalarsOutsideDebug)
                 .anyMatch(scalar -> scalar.text().contains(variable)
                         && name.matcher(scalar.text()).find()
                         && !own.contains(scalar.position()));
+    }
+
+    private static Stream<YamlValue.Scalar> streamScalarsOutsideDebug(YamlValue value) {
+        return switch (value) {
+            case YamlValue.Scalar scalar -> Stream.of(scalar);
+            case YamlValue.Sequence(var _, var items) ->
+                items.stream().flatMap(GuardTracker::streamScalarsOutsideDebug);
+            case YamlValue.Mapping(var _, var entries) ->
+                entries.stream()
+                                .anyMatch(entry -> TaskSyntax.removeCollection(entry.name())
+                                        .equals("debug"))
+                        ? Stream.empty()
+                        : entries.stream().flatMap(entry -> streamScalarsOutsideDebug(entry.value()));
+        };
     }
 
     private static Stream<YamlValue.Mapping> streamTasks(List<PlayNode> nodes) {

@@ -73,6 +73,12 @@ public final class StaleCheckFinder {
         return List.copyOf(checks);
     }
 
+    /** Returns whether an earlier step has begun a change on any host. */
+    public static boolean followsChange(RunPlan.Step step, RunState state) {
+        return state.steps().entrySet().stream()
+                .anyMatch(earlier -> earlier.getKey() < step.index() && hasBegunChange(earlier.getValue()));
+    }
+
     /** A stage that is not planned yet may have changes. */
     private static boolean hasRemainingChange(RunPlan plan, RunState state) {
         return !plan.hasLastStage()
