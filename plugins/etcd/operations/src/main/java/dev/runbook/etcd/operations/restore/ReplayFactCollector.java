@@ -379,6 +379,10 @@ final class ReplayFactCollector {
         notes.add("lost compared with now: " + CountFormatter.format(around.writes, "write") + " and "
                 + CountFormatter.format(around.deletions, "deletion")
                 + " up to revision " + window.lastRevision() + ", and any later write"
+                // That history repeats the revisions, and the window has none of its writes.
+                + (isEndedHistory || window.source().copy().isPresent()
+                        ? ", including every write since this history was replaced"
+                        : "")
                 + (around.routine > 0 ? ", not counting Kubernetes Leases and Events" : ""));
         long accessChanges = window.countAccessChangesAfter(index);
         if (accessChanges > 0) {
