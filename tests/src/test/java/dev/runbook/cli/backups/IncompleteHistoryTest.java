@@ -238,6 +238,7 @@ class IncompleteHistoryTest {
         write("missing", "purged");
         long purged = readLog().lastSpan().lastIndex();
         long last = write("recent", "last");
+        EtcdGateway.call(etcd, "kv/compaction", Map.of("revision", last, "physical", true));
         // The member writes on to the deleted file, so the host shows a log that begins after the purged entries.
         var log = readLog();
         var segment = data.resolve("member/wal/" + ReplayLogWriter.SEGMENT);
@@ -270,8 +271,8 @@ class IncompleteHistoryTest {
             var range = archived + "-" + last;
             var refused = run("history", "undo", range, "--kubeconfig=" + kubeconfig, "--yes");
             assertThat(refused.expect(ExitCode.PREFLIGHT).stderr())
-                    .contains(
-                            "the archive has a gap after revision " + archived, "[history-gap]", "--allow history-gap");
+                    .contains("the archive has a gap after revision " + archived, "[history-gap]")
+                    .containsPattern("--allow \\S*history-gap");
         } finally {
             server.stop(0);
         }
