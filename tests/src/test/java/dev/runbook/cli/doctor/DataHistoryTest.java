@@ -54,6 +54,8 @@ class DataHistoryTest {
         return LongStream.range(first, first + Long.getLong("histories", Sweep.count(2)));
     }
 
+    /** The full suite applies the same checks to the fixed histories below. */
+    @Tag("thorough")
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("listSeeds")
     void losesNoWriteSilently(long seed, @TempDir Path directory) throws IOException {

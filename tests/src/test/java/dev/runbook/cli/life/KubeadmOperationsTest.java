@@ -251,8 +251,10 @@ class KubeadmOperationsTest {
         cluster.awaitHealthy();
     }
 
+    /** The full suite renews certificates under systemd and on simulated kubeadm hosts. */
     @Test
     @Order(8)
+    @Tag("thorough")
     void renewsExpiredCertificates() throws IOException {
         cluster.awaitHealthy();
         var kept = cluster.writeUniqueObject("kept");

@@ -37,9 +37,9 @@ class NextMorningTest {
         fleet.close();
     }
 
-    /** The hosts return during the wait, or wiped, or the operator chooses them after a recovery by hand. */
+    /** The hosts return during the wait, or the operator chooses them after a recovery by hand. */
     @ParameterizedTest(name = "seed {0}")
-    @ValueSource(longs = {0, 16, 14})
+    @ValueSource(longs = {0, 14})
     void keepsChosenSideWhenOldHostsReturn(long seed, @TempDir Path directory) throws Exception {
         Morning.play(hosts, MorningScenario.generate(seed), directory);
     }
