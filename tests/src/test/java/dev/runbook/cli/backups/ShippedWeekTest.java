@@ -436,7 +436,10 @@ class ShippedWeekTest {
     private void killShipper() throws Exception {
         shipper = createShipper(() -> sites);
         site.write();
-        site.getAnyMember().fillLog(Collections.nCopies(52, new byte[1_300_000]));
+        // On a busy machine, the last of 52 concurrent requests would time out.
+        for (int batch = 0; batch < 13; batch++) {
+            site.getAnyMember().fillLog(Collections.nCopies(4, new byte[1_300_000]));
+        }
         site.write();
         int backups = histories.size();
         writeAndShip();
