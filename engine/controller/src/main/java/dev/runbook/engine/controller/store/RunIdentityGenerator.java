@@ -6,6 +6,8 @@ import java.nio.file.Files;
 import java.time.Clock;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoField;
+import java.util.HexFormat;
 
 /** Creates the identity of a new run: an ID that sorts by time, and a unique cluster token. */
 public final class RunIdentityGenerator {
@@ -18,10 +20,13 @@ public final class RunIdentityGenerator {
 
     public static RunIdentity createRunIdentity(RunStore store, Clock clock) {
         var now = clock.instant();
+        // The suffix starts with the fraction of the second, because the order of the IDs decides which run is the
+        // later one.
+        int suffix = now.get(ChronoField.MILLI_OF_SECOND) * 256 / 1000 * 256
+                + HexFormat.fromHexDigits(NonceGenerator.generate(), 0, 2);
         String id;
-        // The random part is short enough to type, so runs of the same second sometimes draw the same one.
         do {
-            id = TIMESTAMP_FORMAT.format(now) + "-" + NonceGenerator.generate().substring(0, 4);
+            id = TIMESTAMP_FORMAT.format(now) + "-" + HexFormat.of().toHexDigits((short) suffix++);
         } while (Files.exists(store.runDirectory(id)) || Files.exists(store.runDirectory(id + SIMULATED_SUFFIX)));
         return new RunIdentity(
                 id, "runbook-" + id + "-" + NonceGenerator.generate().substring(0, 16), now, store.runDirectory(id));

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,5 +25,17 @@ class RunIdentityGeneratorTest {
             assertThat(run).doesNotExist();
             Files.createDirectories(run);
         }
+    }
+
+    @Test
+    void ordersRunsOfTheSameSecond(@TempDir Path directory) {
+        var store = RunStore.forDirectory(directory);
+        var ids = IntStream.range(0, 100)
+                .mapToObj(count -> Clock.fixed(Instant.ofEpochMilli(10L * count), ZoneOffset.UTC))
+                .map(clock ->
+                        RunIdentityGenerator.createRunIdentity(store, clock).id())
+                .toList();
+
+        assertThat(ids).isSorted();
     }
 }
