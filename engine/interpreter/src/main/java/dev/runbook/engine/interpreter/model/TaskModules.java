@@ -29,8 +29,13 @@ public record TaskModules(Catalog catalog, Map<AnsibleModule<?>, List<ModuleRefe
     }
 
     public boolean has(Task task, ModuleTrait trait) {
-        var module = find(task);
-        return module.isPresent() && module.get().traits().contains(trait);
+        return has(task.getModule(), trait);
+    }
+
+    public boolean has(String module, ModuleTrait trait) {
+        return catalog.findModule(module)
+                .filter(found -> found.traits().contains(trait))
+                .isPresent();
     }
 
     public ModuleSyntax getSyntax(Task task) {

@@ -1,9 +1,11 @@
 package dev.runbook.engine.interpreter.run;
 
 import dev.runbook.api.module.ModuleCall;
+import dev.runbook.api.module.ModuleTrait;
 import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.interpreter.model.PlayNode;
 import dev.runbook.engine.interpreter.model.Task;
+import dev.runbook.engine.interpreter.model.TaskModules;
 import dev.runbook.engine.interpreter.modules.ControlCall;
 import dev.runbook.engine.interpreter.variables.TaskScope;
 import dev.runbook.engine.language.StepWhenCondition.TaskCondition;
@@ -27,6 +29,8 @@ import java.util.stream.Stream;
 final class GuardTracker {
     private static final Pattern WORD = Pattern.compile("\\w+");
 
+    private final TaskModules modules;
+
     private final Map<String, Set<TaskOrigin>> readsByVariable = new HashMap<>();
 
     /** The guards of the open includes, and of the tasks that could have ended the play. */
@@ -34,6 +38,10 @@ final class GuardTracker {
 
     /** The lists of tasks that are running, which are searched for the uses of a result. */
     private final Deque<List<PlayNode>> openLists = new ArrayDeque<>();
+
+    GuardTracker(TaskModules modules) {
+        this.modules = modules;
+    }
 
     /** Returns the reads on which the conditions and the loop of a task rest. */
     Set<TaskOrigin> listGuards(Task task, TaskScope scope, boolean hasUnreadTasks) {
@@ -124,7 +132,7 @@ final class GuardTracker {
     }
 
     /**
-     * Searches the play and the open task files. A result that only {@code debug}, a template or a later play uses counts
+     * Searches the play and the open task files. A result that only a message, a template or a later play uses counts
      * as unused.
      */
     private boolean hasUsedResult(Task task) {
@@ -135,23 +143,22 @@ final class GuardTracker {
         var name = Pattern.compile("\\b" + Pattern.quote(variable) + "\\b");
         var own = task.own().streamScalars().map(YamlValue::position).toList();
         return Stream.concat(task.parents().stream(), openLists.stream().flatMap(GuardTracker::streamTasks))
-                .flatMap(GuardTracker::streamScalarsOutsideDebug)
+                .flatMap(this::streamScalarsOutsideReports)
                 .anyMatch(scalar -> scalar.text().contains(variable)
                         && name.matcher(scalar.text()).find()
                         && !own.contains(scalar.position()));
     }
 
-    private static Stream<YamlValue.Scalar> streamScalarsOutsideDebug(YamlValue value) {
+    private Stream<YamlValue.Scalar> streamScalarsOutsideReports(YamlValue value) {
         return switch (value) {
             case YamlValue.Scalar scalar -> Stream.of(scalar);
-            case YamlValue.Sequence(var _, var items) ->
-                items.stream().flatMap(GuardTracker::streamScalarsOutsideDebug);
+            case YamlValue.Sequence(var _, var items) -> items.stream().flatMap(this::streamScalarsOutsideReports);
             case YamlValue.Mapping(var _, var entries) ->
                 entries.stream()
-                                .anyMatch(entry -> TaskSyntax.removeCollection(entry.name())
-                                        .equals("debug"))
+                                .anyMatch(entry -> modules.has(
+                                        TaskSyntax.removeCollection(entry.name()), ModuleTrait.ONLY_REPORTS))
                         ? Stream.empty()
-                        : entries.stream().flatMap(entry -> streamScalarsOutsideDebug(entry.value()));
+                        : entries.stream().flatMap(entry -> streamScalarsOutsideReports(entry.value()));
         };
     }
 

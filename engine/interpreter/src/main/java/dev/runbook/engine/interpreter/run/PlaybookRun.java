@@ -73,7 +73,7 @@ public final class PlaybookRun {
     private final VariableSources sources;
     private final HostSelector selector;
     private final ReachedSteps reachedSteps;
-    private final GuardTracker guards = new GuardTracker();
+    private final GuardTracker guards;
 
     /** Creates a run whose stages go to an engine, or a forecast if there is none. */
     public PlaybookRun(Source source, HostReader reader, Optional<Stages.Engine> engine) {
@@ -87,13 +87,15 @@ public final class PlaybookRun {
                 source.announcedDifferences());
         stages.dueHandlers().inherit(source.inheritedHandlers().due());
         problems = stages.problems();
+        var modules = new TaskModules(source.catalog());
+        guards = new GuardTracker(modules);
         files = new PlaybookFiles(environment, loaded.inventory(), stages, reader);
         sources = new VariableSources(
                 loaded,
                 source.run(),
                 new HashMap<>(),
                 source.request().values().contains(ESCALATION),
-                new TaskModules(source.catalog()),
+                modules,
                 new DynamicInventory(loaded, files, problems, stages.limits()),
                 new TypedSteps(source.catalog(), environment, loaded.inventory(), problems),
                 files,
