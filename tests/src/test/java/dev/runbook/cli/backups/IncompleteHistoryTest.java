@@ -251,7 +251,7 @@ class IncompleteHistoryTest {
             writer.finish();
         }
 
-        // The refusal needs no object, so the API server only identifies the cluster.
+        // The command is refused before it reads an object, so this API server only has to identify the cluster.
         var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
             var body = API.getOrDefault(exchange.getRequestURI().getPath(), "");

@@ -26,7 +26,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +35,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Finds the handlers that are still due, because a run has kept the change that notified them and has ended before they ran. */
 public final class LeftoverHandlers {
@@ -44,12 +44,15 @@ public final class LeftoverHandlers {
     /** Returns the hosts on which the earlier runs of a file with the same inventory have left a handler due, by its name. */
     public static Map<String, List<String>> find(RunStore store, Path runbook, RunbookLoadRequest request)
             throws UsageException {
-        return find(store, runbook, request, new HashMap<>());
+        var due = new TreeMap<String, List<String>>();
+        search(store, runbook, request).forEach(leftover -> add(due, leftover.handler(), leftover.host()));
+        return due;
     }
 
-    /** @param runs receives the ID of the newest run that has left each handler due */
-    private static Map<String, List<String>> find(
-            RunStore store, Path runbook, RunbookLoadRequest request, Map<String, String> runs) throws UsageException {
+    private record Leftover(String run, String handler, String host) {}
+
+    private static List<Leftover> search(RunStore store, Path runbook, RunbookLoadRequest request)
+            throws UsageException {
         var environment = request.environment();
         var file = environment.workingDirectory().resolve(runbook).normalize();
         var inventories = normalize(request.inventories().stream()
@@ -57,7 +60,6 @@ public final class LeftoverHandlers {
                 .toList());
         var own = new ArrayList<Run>();
         var all = new ArrayList<Run>();
-        var due = new TreeMap<String, List<String>>();
         try {
             for (var id : store.listRuns()) {
                 var events = store.readEventsBeforeCorruption(id);
@@ -88,12 +90,11 @@ public final class LeftoverHandlers {
             }
             // A copy of the playbook may manage another site with the same host names, so its success clears no due
             // handler.
-            addDue(store, own, due, runs);
-            addDue(store, all, due, runs);
+            return Stream.concat(listLeftovers(store, own).stream(), listLeftovers(store, all).stream())
+                    .toList();
         } catch (IOException e) {
             throw new UsageException("cannot look for the due handlers of earlier runs: " + e.getMessage());
         }
-        return due;
     }
 
     private record Run(String id, RunEvent.RunBegan began, List<RunEvent> events, RunState state) {
@@ -105,15 +106,14 @@ public final class LeftoverHandlers {
         }
     }
 
-    /** Adds the due handlers of each host from the newest run that recorded them. That run has inherited the older handlers. */
-    private static void addDue(
-            RunStore store, List<Run> newestFirst, Map<String, List<String>> due, Map<String, String> runs)
-            throws IOException {
+    /** Takes the due handlers of each host from the newest run that recorded them. That run has inherited the older handlers. */
+    private static List<Leftover> listLeftovers(RunStore store, List<Run> newestFirst) throws IOException {
+        var leftovers = new ArrayList<Leftover>();
         var decided = new HashSet<String>();
         for (var run : newestFirst) {
             var hosts = new HashSet<>(run.began().hosts());
             if (run.hasSucceededEverywhere()) {
-                return;
+                break;
             } else if (hasEndedAs(run.events(), RunEvent.ExitState.SUCCEEDED)) {
                 decided.addAll(hosts);
             } else if (keepsChanges(run.events(), run.state())) {
@@ -122,15 +122,13 @@ public final class LeftoverHandlers {
                 listDue(run.events())
                         .forEach((handler, notified) -> notified.stream()
                                 .filter(hosts::contains)
-                                .forEach(host -> {
-                                    add(due, handler, host);
-                                    runs.putIfAbsent(handler, run.id());
-                                }));
+                                .forEach(host -> leftovers.add(new Leftover(run.id(), handler, host))));
                 if (run.state().isStopped() && hasInterpreterReport(run.events(), run.state())) {
                     decided.addAll(hosts);
                 }
             }
         }
+        return leftovers;
     }
 
     /** Returns whether a run has used these files at other paths, as in another checkout or with a temporary inventory. */
@@ -287,7 +285,8 @@ public final class LeftoverHandlers {
                 .withInputs("allow=" + String.join(",", codes))
                 .with(RecordedArguments.of(request, loaded).listSelectionOptions());
         var runs = new TreeMap<String, String>();
-        var _ = find(store, request.runbook(), request, runs);
+        search(store, request.runbook(), request)
+                .forEach(leftover -> runs.putIfAbsent(leftover.handler(), leftover.run()));
         runs.keySet().retainAll(dropped.keySet());
         var resumes = runs.values().stream()
                 .distinct()

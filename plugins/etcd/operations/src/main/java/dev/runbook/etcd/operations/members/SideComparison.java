@@ -168,8 +168,8 @@ final class SideComparison {
                         .anyMatch(member -> member.id().filter(this::isObsolete).isPresent()));
     }
 
-    /** Returns whether the recovery has left a member behind. Such a member may have joined the current cluster since. */
-    private boolean wasLeftBehind(String memberId) {
+    /** Returns whether the recovery has excluded a member. Such a member may have joined the current cluster since. */
+    private boolean wasExcluded(String memberId) {
         return isObsolete(memberId)
                 || streamExcludingRecords()
                         .flatMap(record -> record.excluded().stream())
@@ -231,7 +231,7 @@ final class SideComparison {
             }
             hasWrites |= !entries.getRequest(index).listPuts().isEmpty();
             var member = entries.findStartedMember(index);
-            if (member.isPresent() && !wasLeftBehind(member.get())) {
+            if (member.isPresent() && !wasExcluded(member.get())) {
                 restart = Long.MAX_VALUE;
                 hasWrites = true;
             } else if (member.isPresent() && !hasWrites && started.add(member.get()) && started.size() == majority) {
