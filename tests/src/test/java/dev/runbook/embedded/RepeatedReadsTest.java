@@ -433,6 +433,18 @@ class RepeatedReadsTest extends LocalShellsTestBase {
     }
 
     @Test
+    void resumeRepeatsAWaitBetweenTwoChanges() throws Exception {
+        var run = apply(PLAY + "  - shell: 'true'\n  - wait_for: {path: DIR/data/new.yml, state: absent}\n" + STOP
+                        + "  - shell: echo >DIR/out")
+                .run();
+        Files.createFile(directory.resolve("ready"));
+        changeFiles();
+
+        assertThat(resume(run).toString()).contains("allow=read-changed");
+        assertThat(directory.resolve("out")).doesNotExist();
+    }
+
+    @Test
     void resumeDoesNotRepeatAWaitForTheEffectOfAChange() throws Exception {
         var run = apply(PLAY + """
                   - shell: rm DIR/data/old.yml

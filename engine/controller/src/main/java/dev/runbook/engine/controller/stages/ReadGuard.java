@@ -1,12 +1,8 @@
 package dev.runbook.engine.controller.stages;
 
 import dev.runbook.api.action.Action;
-import dev.runbook.api.action.CommandOptions;
-import dev.runbook.api.action.RunCommandAction;
-import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.runs.PreviousRun;
@@ -18,13 +14,13 @@ import dev.runbook.engine.language.StepWhenCondition.TaskCondition;
 import dev.runbook.engine.language.TaskOrigin;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.execute.StaleCheckFinder;
+import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.transport.Node;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -41,10 +37,8 @@ import org.slf4j.LoggerFactory;
 public final class ReadGuard {
     private static final Logger LOG = LoggerFactory.getLogger(ReadGuard.class);
 
-    /** The environment variable that makes the script of a wait test its condition only once. */
-    private static final String NO_WAIT = "RUNBOOK_NO_WAIT";
-
     private static final String STOP = "stop";
+    private static final String LAPSED_CHECKS = "lapsed checks";
 
     private final RunStore store;
     private final Reevaluation tasks;
@@ -103,15 +97,27 @@ public final class ReadGuard {
     }
 
     void recordStart() throws IOException {
-        write(Reevaluation.Stop.ofRunningRun(reader.answers()));
+        write(Reevaluation.Stop.ofRunningRun(reader.answers()), PassedChecks.Lapsed.NONE);
     }
 
-    private void write(Reevaluation.Stop stop) throws IOException {
+    private void write(Reevaluation.Stop stop, PassedChecks.Lapsed lapsed) throws IOException {
         try (var file = new ResultsFile()) {
             var path = store.readsPath(tasks.run().id());
             Files.deleteIfExists(path);
             sources.ifPresent(known -> file.append(StageDriver.SOURCES, known));
+            file.append(LAPSED_CHECKS, lapsed);
             file.create(path, STOP, stop);
+        }
+    }
+
+    private PassedChecks.Lapsed readLapsedChecks() throws IOException {
+        var path = store.readsPath(tasks.run().id());
+        if (!Files.exists(path)) {
+            return PassedChecks.Lapsed.NONE;
+        }
+        try (var file = ResultsFile.open(path)) {
+            return file.read(file.size() - 1, LAPSED_CHECKS, PassedChecks.Lapsed.class)
+                    .orElse(PassedChecks.Lapsed.NONE);
         }
     }
 
@@ -128,12 +134,18 @@ public final class ReadGuard {
     /** Repeats the reads of the tasks when a run stops, so that a resume can tell later changes from those of the run. */
     void observeStop(RunOutcome outcome) {
         if (!(outcome instanceof RunOutcome.StoppedOutcome || outcome instanceof RunOutcome.CheckpointOutcome)
-                || (!reader.answers().hasReads() && reader.listLaterReads().isEmpty())
                 || !tasks.fleet().nodes().values().stream().allMatch(Node::hasOpenSession)) {
             return;
         }
         try {
-            write(tasks.observeStop(reader));
+            var state = JournalFile.replayEvents(
+                    store.readEventsBeforeCorruption(tasks.run().id()));
+            var lapsed = new PassedChecks(state, tasks.fleet()).findLapsed();
+            if (reader.answers().hasReads() || !reader.listLaterReads().isEmpty()) {
+                write(tasks.observeStop(reader), lapsed);
+            } else if (!lapsed.equals(readLapsedChecks())) {
+                write(read(), lapsed);
+            }
         } catch (PlaybookHostReader.UnreadableHostException | IOException | UncheckedIOException e) {
             // This failure must not hide why the run stopped. A resume then compares with the results that the tasks
             // used.
@@ -155,12 +167,13 @@ public final class ReadGuard {
             Runnable restoreSecrets) {
         try {
             var stored = read();
+            var lapsed = readLapsedChecks();
             var refusal = check(stored, state, correction, replayed, options, restoreSecrets)
-                    .or(() -> findFailingCheck(state, options, restoreSecrets));
+                    .or(() -> findFailingCheck(state, lapsed, options, restoreSecrets));
             if (refusal.isEmpty()) {
                 // The resumed run changes the hosts again, so the results that were recorded at the stop become
                 // obsolete.
-                write(Reevaluation.Stop.ofRunningRun(stored.planned()));
+                write(Reevaluation.Stop.ofRunningRun(stored.planned()), lapsed);
             }
             return refusal;
         } catch (PlaybookHostReader.UnreadableHostException e) {
@@ -258,60 +271,15 @@ public final class ReadGuard {
         }
     }
 
-    /**
-     * Repeats the {@code read_only} commands that have passed before a change. The executor does not repeat them, because
-     * only the operator knows whether the run itself has made such a check fail. A wait or a request is repeated too,
-     * unless it follows a change, whose effect it may have awaited.
-     */
-    private Optional<PlanChange> findFailingCheck(RunState state, ResumeOptions options, Runnable restoreSecrets) {
+    private Optional<PlanChange> findFailingCheck(
+            RunState state, PassedChecks.Lapsed lapsed, ResumeOptions options, Runnable restoreSecrets) {
         if (options.allows(AllowedProblems.READ_CHANGED)) {
             return Optional.empty();
         }
         restoreSecrets.run();
-        for (var step : StaleCheckFinder.findChecksBeforeChange(state.plan().orElseThrow(), state)) {
-            boolean isPrecondition = !StaleCheckFinder.followsChange(step, state);
-            for (var entry : step.actions().entrySet()) {
-                var commands = entry.getValue().stream()
-                        .flatMap(action -> findRepetition(action, isPrecondition).stream())
-                        .toList();
-                var node = tasks.fleet().nodes().get(entry.getKey());
-                if (node != null
-                        && node.executeReadOnlyActionsWithoutLock(commands).stream()
-                                .anyMatch(result -> !(result instanceof ActionResult.SuccessResult))) {
-                    return refuseChange(
-                            new PlanChange(entry.getKey(), "the check in " + step.describe() + " has begun to fail"),
-                            /* excludesOwnChanges= */ false,
-                            state,
-                            options);
-                }
-            }
-        }
-        return Optional.empty();
-    }
-
-    private static Optional<RunCommandAction> findRepetition(Action action, boolean isPrecondition) {
-        if (!(action instanceof RunCommandAction command)
-                || !command.isObservation()
-                || command.options().isEmpty()) {
-            return Optional.empty();
-        }
-        var options = command.options().get();
-        if (!command.isReadOfModule()) {
-            return Optional.of(command)
-                    .filter(_ -> isPrecondition || options.request().isEmpty());
-        }
-        var environment = new HashMap<>(options.environment());
-        environment.put(NO_WAIT, SecretText.of("1"));
-        return Optional.of(command.withOptions(new CommandOptions(
-                        environment,
-                        options.okCodes(),
-                        options.repeatable(),
-                        options.discardsOutput(),
-                        options.request(),
-                        options.resultName(),
-                        options.concealed(),
-                        options.background())))
-                .filter(_ -> isPrecondition);
+        return new PassedChecks(state, tasks.fleet())
+                .findFailing(lapsed)
+                .flatMap(change -> refuseChange(change, /* excludesOwnChanges= */ false, state, options));
     }
 
     private static Set<TaskOrigin> listReadingTasks(
