@@ -7,7 +7,7 @@ import dev.runbook.engine.language.Step;
 import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.etcd.cluster.simulation.files.MemberJoinScenario;
 import dev.runbook.etcd.operations.members.AddMemberStep;
-import dev.runbook.etcd.operations.restore.RecoverMemberDataStep;
+import dev.runbook.etcd.operations.restore.SalvageStep;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ final class SimulatedClusterSelector {
                 .validateRunbook(request).loaded().stream()
                         .flatMap(loaded -> loaded.runbook().steps().stream())
                         .toList()) {
-            if (step.call().type() instanceof RecoverMemberDataStep) {
+            if (step.call().type() instanceof SalvageStep) {
                 return List.of(shipped.resolve("simulated-lost-quorum.yml"));
             }
             if (step.call().type() instanceof AddMemberStep) {

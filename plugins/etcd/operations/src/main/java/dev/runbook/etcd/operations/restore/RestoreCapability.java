@@ -21,7 +21,7 @@ public final class RestoreCapability implements Capability {
                 new TryApiServerStep(),
                 new SwitchDataDirectoryStep(),
                 new RestoreDrillStep(),
-                new RecoverMemberDataStep(),
+                new SalvageStep(),
                 new ReplayStep());
     }
 
