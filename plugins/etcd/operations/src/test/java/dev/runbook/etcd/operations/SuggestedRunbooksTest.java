@@ -172,6 +172,8 @@ class SuggestedRunbooksTest {
             case "upgrade-etcd" -> List.of("version=3.5.30");
             case "make-room" -> List.of(plans.snapshotInput());
             case "maintain" -> List.<String>of();
+            // The command compares the sides, and then passes this code to the run that is planned here.
+            case "rejoin" -> List.of("member=" + member, "allow=old-writes-lost");
             default -> List.of("member=" + member);
         };
         return plans.planWithFacts(facts, runbook + ".yml", values.toArray(String[]::new));

@@ -2,6 +2,7 @@ package dev.runbook.etcd.operations.members;
 
 import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.HostStateFlag;
@@ -27,6 +28,7 @@ import dev.runbook.etcd.cluster.facts.MemberConfigSource;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult.ClusterMember;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult.ReachableMemberStatus;
+import dev.runbook.etcd.cluster.model.AcceptedProblem;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.model.EtcdTool;
 import dev.runbook.etcd.cluster.planning.ActionListBuilder;
@@ -256,6 +258,9 @@ public final class AddMemberStep extends ControlPlaneStep<AddMemberStep.Paramete
                     "use " + SuggestedCommands.formatApplyCommand(context.cluster(), "rejoin", "member=" + host)
                             + ", which first moves the existing data to a backup directory"));
         }
+        if (problems.isEmpty() && hasMemberData(member) && answer.isObsolete(host)) {
+            checkLossIsAccepted(context).ifPresent(problems::add);
+        }
         parameters
                 .replaces()
                 .ifPresent(replacedMember -> checkMemberCanBeReplaced(context, replacedMember, cluster)
@@ -265,6 +270,23 @@ public final class AddMemberStep extends ControlPlaneStep<AddMemberStep.Paramete
                 .filter(peer -> !membersToRemove.contains(peer))
                 .forEach(peer -> checkPeerAllowsJoin(context, peer, cluster).ifPresent(problems::add));
         return problems;
+    }
+
+    /** Refuses to replace data of another side, because a step cannot compare that data with the current cluster. */
+    private static Optional<Problem> checkLossIsAccepted(ControlPlaneContext context) {
+        var host = context.host();
+        return context.isStateFlagSetByEarlierStep(new AcceptedProblem(RejoinSequence.WRITES_LOST))
+                ? Optional.empty()
+                : Optional.of(Problem.onHost(
+                        host,
+                        RejoinSequence.WRITES_LOST,
+                        "the member on this host is obsolete, and may have writes that the current cluster lacks",
+                        "to see those writes before you confirm, run "
+                                + SuggestedCommands.formatApplyCommand(context.cluster(), "rejoin", "member=" + host)
+                                + ". To drop them, add " + RejoinSequence.WRITES_LOST
+                                + " to `allow` of the preflight step, as in "
+                                + SuggestedCommand.repeatWith("allow=" + RejoinSequence.WRITES_LOST)
+                                        .inBackticks()));
     }
 
     /**

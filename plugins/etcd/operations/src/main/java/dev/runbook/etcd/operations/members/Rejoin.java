@@ -467,6 +467,8 @@ public record Rejoin(
         // An API server that does not list the member must not stop the sequence halfway. The run ends with a reminder.
         var accepted = new LinkedHashSet<>(allow);
         accepted.add(UpdateEtcdServersStep.NOT_UPDATED);
+        // The sequence compares the data of the sides before it joins a member.
+        accepted.add(RejoinSequence.WRITES_LOST);
         return request.with(new RunbookLoadRequest.InputArgument("member=" + member, "-e"))
                 .with(new RunbookLoadRequest.InputArgument("allow=" + String.join(",", accepted), "-e"))
                 .withUnreachableHosts(down.isEmpty() ? Optional.empty() : Optional.of(String.join(",", down)));

@@ -214,7 +214,7 @@ class MismatchedMembersTest {
         var result = new SamplePlans(
                         directory,
                         FactEdits.recordChoice(editHost(facts, "etcd3", asSingleMemberCluster("c1", 900)), "etcd1"))
-                .planBundled("rejoin.yml", "member=etcd3");
+                .planBundled("rejoin.yml", "member=etcd3", "allow=old-writes-lost");
         assertThat(problems(result)).noneMatch(Problem::isError);
 
         // Only the old data has the writes that the member has accepted on its own.
@@ -230,7 +230,7 @@ class MismatchedMembersTest {
         var plan = SamplePlans.requirePlan(new SamplePlans(
                         directory,
                         FactEdits.recordChoice(editHost(facts, "cp3", asSingleMemberCluster("c1", 900)), "cp1"))
-                .planBundled("rejoin.yml", "member=cp3"));
+                .planBundled("rejoin.yml", "member=cp3", "allow=old-writes-lost"));
         assertThat(List.of("cp1", "cp2", "cp3"))
                 .filteredOn(host -> plan.steps().stream()
                         .flatMap(step -> step.actionsOn(host).stream())
@@ -269,8 +269,13 @@ class MismatchedMembersTest {
                 .filteredOn(Problem::isError)
                 .extracting(Problem::code)
                 .containsOnly("members-in-different-clusters");
-        assertThat(problems(new SamplePlans(directory, FactEdits.recordChoice(facts, "etcd1"))
-                        .planBundled("rejoin.yml", "member=etcd3")))
+        var chosen = new SamplePlans(directory, FactEdits.recordChoice(facts, "etcd1"));
+        assertThat(problems(chosen.planBundled("rejoin.yml", "member=etcd3")))
+                .as("a run whose command has not compared the sides")
+                .filteredOn(Problem::isError)
+                .extracting(Problem::code)
+                .containsOnly("old-writes-lost");
+        assertThat(problems(chosen.planBundled("rejoin.yml", "member=etcd3", "allow=old-writes-lost")))
                 .noneMatch(Problem::isError);
     }
 
