@@ -8,7 +8,6 @@ import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.formats.text.ByteSizeFormatter;
 import dev.runbook.engine.formats.text.CountFormatter;
-import dev.runbook.etcd.backup.LossReport;
 import dev.runbook.etcd.backup.catalog.Backup;
 import dev.runbook.etcd.backup.catalog.BackupCatalog;
 import dev.runbook.etcd.backup.catalog.BackupCopier;
@@ -21,8 +20,10 @@ import dev.runbook.etcd.backup.catalog.HiddenBackups;
 import dev.runbook.etcd.backup.catalog.LogCopier;
 import dev.runbook.etcd.backup.catalog.StoredLog;
 import dev.runbook.etcd.backup.store.BackupStore;
+import dev.runbook.etcd.backup.store.BackupStoreException;
 import java.io.IOException;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -75,7 +76,7 @@ final class BackupCopyCommand extends AbstractBackupReadingCommand {
                 }
             }
             try (var opened = BackupHandle.find(terminal, stores, from)) {
-                var selected = Stream.concat(listBeforeLoss(opened).stream(), Stream.of(opened.backup()))
+                var selected = listNeeded(opened).stream()
                         .map(backup -> new ClusterBackupCatalog(backup.name().cluster(), List.of(backup), List.of()))
                         .toList();
                 return copy(terminal, opened.store(), target, selected);
@@ -83,22 +84,29 @@ final class BackupCopyCommand extends AbstractBackupReadingCommand {
         }
     }
 
-    /** Returns the backups without which a backup from after an open loss would become {@code latest} in the copy. */
-    private List<Backup> listBeforeLoss(BackupHandle opened) throws IOException {
+    /**
+     * Returns a backup, preceded by those that its restore needs: the backups with its host files, and those without which it would
+     * become {@code latest} despite an open loss.
+     */
+    private List<Backup> listNeeded(BackupHandle opened) throws IOException {
         var backup = opened.backup();
-        if (backup.findSnapshotManifest()
-                .flatMap(manifest -> LossReport.of(from, manifest))
-                .isEmpty()) {
-            return List.of();
-        }
-        return BackupCatalog.read(
+        var needed = new LinkedHashSet<Backup>();
+        for (var cluster : BackupCatalog.read(
                         opened.store(),
                         stores.readAllowedSigners(),
                         environment.clock().instant())
-                .clusters()
-                .stream()
-                .flatMap(cluster -> cluster.losses().listOpen(backup).stream())
-                .map(BackupCopier::selectCompleteParts)
+                .clusters()) {
+            for (var base : Stream.concat(cluster.losses().listOpen(backup).stream(), Stream.of(backup))
+                    .toList()) {
+                cluster.findEarlierHostFiles(base)
+                        .filter(files ->
+                                files.name().cluster().equals(base.name().cluster()))
+                        .ifPresent(needed::add);
+                needed.add(base);
+            }
+        }
+        needed.remove(backup);
+        return Stream.concat(needed.stream().map(BackupCopier::selectCompleteParts), Stream.of(backup))
                 .toList();
     }
 
@@ -165,11 +173,13 @@ final class BackupCopyCommand extends AbstractBackupReadingCommand {
             }
             try {
                 copyBackup(terminal, backup, target, copier);
-            } catch (BackupException e) {
-                if (!all) {
+            } catch (BackupException | BackupStoreException e) {
+                if (!all
+                        || (e instanceof BackupStoreException refusal
+                                && refusal.kind() != BackupStoreException.FailureKind.UNREADABLE)) {
                     throw e;
                 }
-                terminal.printNote("runbook: " + e.getMessage() + "; " + e.hint());
+                terminal.printNote("runbook: " + BackupException.appendHint(e).getMessage());
                 result = ExitCode.BAD_INPUT;
             }
         }

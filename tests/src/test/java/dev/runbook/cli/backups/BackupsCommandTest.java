@@ -8,6 +8,7 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.SampleStore;
+import dev.runbook.cli.testing.SigningKey;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -121,6 +122,22 @@ class BackupsCommandTest {
         run("copy", prod, target.toString(), "--all-missing", "--allow-unencrypted")
                 .expect(ExitCode.DONE);
         assertThat(target.resolve(newer + ".db.json")).exists();
+    }
+
+    @Test
+    void copiesTheEarlierHostFilesThatRestoreOfBackupNeeds() throws Exception {
+        var oldest = store.add(now.minus(Duration.ofHours(50)), "namespace");
+        var signer = SigningKey.create(directory);
+        store.addHostFiles(oldest, "cp1", signer);
+        store.addHostFiles(older, "cp1", signer);
+        var target = directory.resolve("second");
+
+        assertThat(run("copy", prod + "/" + newer, target.toString())
+                        .expect(ExitCode.DONE)
+                        .stdout())
+                .contains(newer, older)
+                .doesNotContain(oldest);
+        assertThat(target.resolve(older + ".cp1.tar.zst.age")).exists();
     }
 
     @Test

@@ -69,6 +69,11 @@ public record Backup(
         return snapshot().filter(part -> part.findProblem().isEmpty()).isPresent();
     }
 
+    /** Returns whether the files of any host are complete. */
+    public boolean hasHostFiles() {
+        return hostFileParts().stream().anyMatch(part -> part.findProblem().isEmpty());
+    }
+
     /** Returns the total size of the backup's objects in bytes. */
     public long size() {
         return objects.stream().mapToLong(StoredObject::size).sum();

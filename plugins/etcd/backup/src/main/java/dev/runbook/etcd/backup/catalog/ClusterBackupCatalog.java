@@ -94,6 +94,14 @@ public record ClusterBackupCatalog(String name, List<Backup> backups, List<Backu
         return kept;
     }
 
+    /** Returns the earlier backup whose host files a restore uses, if a backup has none of its own. */
+    public Optional<Backup> findEarlierHostFiles(Backup backup) {
+        return streamCurrent()
+                .filter(other -> other.hasCompleteSnapshot() && other.hasHostFiles() && !backup.hasHostFiles())
+                .filter(other -> !other.name().taken().isAfter(backup.name().taken()))
+                .findFirst();
+    }
+
     /** Returns, for each host, the first of the backups that has its complete files. */
     private static Set<BackupName> selectLastHostFiles(Stream<Backup> newestFirst) {
         var byHost = new HashMap<String, BackupName>();

@@ -105,8 +105,9 @@ public final class LogCopier {
 
     private static boolean isFaultOfPiece(IOException failure) {
         return failure instanceof BackupCryptoException
-                || (failure instanceof BackupStoreException missing
-                        && missing.kind() == BackupStoreException.FailureKind.MISSING);
+                || (failure instanceof BackupStoreException refusal
+                        && (refusal.kind() == BackupStoreException.FailureKind.MISSING
+                                || refusal.kind() == BackupStoreException.FailureKind.UNREADABLE));
     }
 
     private Optional<IOException> tryCopy(LogPiece piece) {

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -81,5 +82,27 @@ class LogCopierTest {
                 .asString()
                 .contains(damaged.name(), "does not match the hash");
         assertThat(open("second").list("")).extracting(StoredObject::name).containsExactly(large.name(), last.name());
+    }
+
+    @Test
+    void copiesTheRestOfLogWithUnreadablePiece() throws IOException {
+        var source = new MemoryStore();
+        var pieces = List.of(add(1, 2, true), add(3, 4, true), add(5, 6, true));
+        for (var piece : pieces) {
+            source.put(
+                    piece.name(), Files.readAllBytes(directory.resolve("prod").resolve(piece.name())));
+        }
+        source.unreadable.add(pieces.get(1).name());
+        var log = StoredLog.read(source, Optional.empty(), SampleBackups.NOW);
+
+        var result = new LogCopier(source, open("second"), log, Optional.empty()).copy();
+
+        assertThat(result.failures())
+                .singleElement()
+                .asString()
+                .contains(pieces.get(1).name(), "InvalidObjectState");
+        assertThat(open("second").list(""))
+                .extracting(StoredObject::name)
+                .containsExactly(pieces.getFirst().name(), pieces.getLast().name());
     }
 }
