@@ -152,6 +152,15 @@ class IncompleteHistoryTest {
                 .contains("has writes up to revision " + shipped + " that the members lack");
         etcd.kill();
         assertThat(run(restore).expect(ExitCode.PREFLIGHT).stderr()).contains("[log-has-later-writes]");
+
+        start();
+        var backup = Files.writeString(directory.resolve("backup.yml"), """
+                hosts: etcd
+                steps:
+                  - snapshot: {to: 'file://%s', allow: [backup-not-encrypted]}
+                """.formatted(store));
+        assertThat(run("apply", backup.toString(), "-y").expect(ExitCode.STUCK).toString())
+                .contains("until=" + shipped);
     }
 
     /** Stores the member's log as the history of the only backup. */

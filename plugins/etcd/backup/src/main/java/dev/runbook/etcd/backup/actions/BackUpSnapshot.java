@@ -14,6 +14,8 @@ import dev.runbook.etcd.cluster.client.MemberUnreachableException;
 import dev.runbook.etcd.cluster.client.TunnelledMemberConnector;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.cluster.simulation.SimulatedControlPlane;
+import dev.runbook.etcd.cluster.snapshot.BackupResolver;
+import dev.runbook.etcd.cluster.wal.RemoteWal;
 import dev.runbook.etcd.core.client.SnapshotProgressListener;
 import dev.runbook.etcd.core.client.SnapshotTransferResult;
 import java.io.IOException;
@@ -85,6 +87,13 @@ public record BackUpSnapshot(
         @Override
         public EtcdMemberClient openMember() throws NodeUnreachableException, MemberUnreachableException {
             return EtcdMemberClient.open(node, action.access());
+        }
+
+        @Override
+        public RemoteWal.Presence findEntry(BackupResolver.EndOfLog end) {
+            return action.database()
+                    .map(database -> new RemoteWal(node, database.replaceFirst("/snap/db$", "/wal")).findEntry(end))
+                    .orElse(RemoteWal.Presence.UNKNOWN);
         }
     }
 }

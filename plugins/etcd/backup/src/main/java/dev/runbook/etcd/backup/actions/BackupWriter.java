@@ -8,6 +8,8 @@ import dev.runbook.etcd.backup.BackupSide;
 import dev.runbook.etcd.backup.LossReport;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
+import dev.runbook.etcd.cluster.snapshot.BackupResolver;
+import dev.runbook.etcd.cluster.wal.RemoteWal;
 import dev.runbook.etcd.core.client.SnapshotTransferResult;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -31,6 +33,11 @@ public interface BackupWriter extends HostService.Factory, DownloadUrlProvider {
 
         /** Opens a client for the etcd member that is backed up. The caller must close the client. */
         EtcdMemberClient openMember() throws NodeUnreachableException, MemberUnreachableException;
+
+        /** Looks for a shipped entry in the member's log, which only a connection to its host can read. */
+        default RemoteWal.Presence findEntry(BackupResolver.EndOfLog end) {
+            return RemoteWal.Presence.UNKNOWN;
+        }
     }
 
     interface HostFileSource {

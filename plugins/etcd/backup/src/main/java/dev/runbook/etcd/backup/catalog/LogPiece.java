@@ -8,6 +8,7 @@ import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.backup.StreamDigest;
 import dev.runbook.etcd.cluster.snapshot.BackupResolver.EndOfLog;
 import dev.runbook.etcd.core.bbolt.CorruptPageException;
+import dev.runbook.etcd.core.copies.SampledWrite;
 import dev.runbook.etcd.core.store.ProtobufView;
 import dev.runbook.etcd.core.wal.CommittedEntryReader;
 import dev.runbook.etcd.core.wal.RaftEntry;
@@ -22,16 +23,19 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * An object with consecutive committed entries of a shipped log. A piece without entries is a heartbeat. The name holds
  * all these values, so a listing shows what is recoverable, and no name is ever used for other content.
  *
  * <p>The content is compressed and encrypted like a backup, and consists of Raft entries that each follow their length
- * as a 32-bit big-endian number. The SSH signature of the name, if any, follows the content.
+ * as a 32-bit big-endian number. The SSH signature of the name, if any, follows the content. Then come samples
+ * of the last writes, one on each line. They are not signed, because they can only cause a refusal.
  *
  * @param start the entry before the first one
  * @param end the last entry
@@ -61,6 +65,8 @@ public record LogPiece(
 
     /** More than the largest message that etcd's members exchange by default. */
     private static final int MAX_ENTRY_BYTES = 64 << 20;
+
+    private static final Pattern SAMPLE = Pattern.compile("\nwrite (\\d{1,18}) (\\p{XDigit}{1,16}) (\\p{XDigit}{1,4})");
 
     private static final Pattern NAME = Pattern.compile(DIRECTORY
             + "(\\d{1,12})-(\\p{XDigit}{1,16})/(\\d{1,18})-(\\d{1,18})-(\\p{XDigit}{1,16})-(\\p{XDigit}{1,16})"
@@ -146,8 +152,16 @@ public record LogPiece(
                 && BY_RANGE.compare(this, other) < 0;
     }
 
-    /** Copies the content of the stored object, and throws unless the content and the signature match the name. */
-    public void verify(InputStream stored, Optional<AllowedSigners> signers, OutputStream content) throws IOException {
+    public static String formatSamples(List<SampledWrite> writes) {
+        return writes.stream()
+                .map(write ->
+                        String.format(Locale.ROOT, "\nwrite %d %x %x", write.revision(), write.key(), write.value()))
+                .collect(Collectors.joining());
+    }
+
+    /** Copies the content of the stored object, and returns its samples. Throws unless the content and the signature match the name. */
+    public List<SampledWrite> verify(InputStream stored, Optional<AllowedSigners> signers, OutputStream content)
+            throws IOException {
         var digest = new StreamDigest();
         var target = digest.wrapStream(content);
         var buffer = new byte[1 << 16];
@@ -159,7 +173,8 @@ public record LogPiece(
         if (digest.size() != size || !abbreviateHash(digest).equals(hash)) {
             throw createDamageError("its content does not match the hash in its name");
         }
-        var signature = new String(stored.readNBytes(MAX_SIGNATURE_BYTES), StandardCharsets.US_ASCII);
+        var trailer = new String(stored.readNBytes(MAX_SIGNATURE_BYTES), StandardCharsets.US_ASCII);
+        var signature = SAMPLE.matcher(trailer).replaceAll("");
         if (signers.isPresent()) {
             if (signature.isEmpty()) {
                 throw createDamageError("it is not signed");
@@ -172,6 +187,14 @@ public record LogPiece(
                             BackupManifest.NAMESPACE,
                             time);
         }
+        return SAMPLE.matcher(trailer)
+                .results()
+                .map(line -> new SampledWrite(
+                        Long.parseLong(line.group(1)),
+                        1,
+                        Long.parseUnsignedLong(line.group(2), 16),
+                        Integer.parseInt(line.group(3), 16)))
+                .toList();
     }
 
     /** Decodes verified content, and throws unless it has exactly the entries that the name states. */

@@ -5,6 +5,8 @@ import dev.runbook.engine.crypto.BackupCryptoException;
 import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.backup.BackupManifest;
+import dev.runbook.etcd.backup.BackupSide;
+import dev.runbook.etcd.backup.actions.BackupWriter;
 import dev.runbook.etcd.backup.catalog.LogPiece.History;
 import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.backup.store.BackupStoreException;
@@ -12,6 +14,9 @@ import dev.runbook.etcd.backup.store.StoredObject;
 import dev.runbook.etcd.cluster.archive.RecoverableWindow;
 import dev.runbook.etcd.cluster.archive.Timeline;
 import dev.runbook.etcd.cluster.snapshot.BackupResolver.EndOfLog;
+import dev.runbook.etcd.cluster.wal.RemoteWal;
+import dev.runbook.etcd.core.copies.DataFingerprint;
+import dev.runbook.etcd.core.copies.SampledWrite;
 import dev.runbook.etcd.core.wal.LogGapException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,6 +40,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.commons.io.input.TeeInputStream;
 
@@ -234,8 +240,48 @@ public final class StoredLog {
     /** Records a loss that revisions cannot show, because the cluster may have passed the end of the history again. */
     public void recordDivergence(BackupStore store, History history) throws IOException {
         var name = formatDivergenceName(history);
-        if (!divergences.contains(name)) {
+        if (divergences.add(name)) {
             store.put(resolveName(name), new byte[0]);
+        }
+    }
+
+    /** Records a divergence if the member of a new backup shows that its cluster has replaced the end of the shipped log. */
+    public void compareEnd(
+            BackupStore store,
+            String clusterId,
+            BackupWriter.SnapshotStreamSource source,
+            UnaryOperator<DataFingerprint> member)
+            throws IOException {
+        var last = findLastPiece()
+                .filter(piece -> piece.history().clusterId().equals(clusterId) && !hasDiverged(piece.history()))
+                .orElse(null);
+        if (last == null
+                || source.side()
+                        .filter(side -> side.standing() != BackupSide.Standing.CURRENT)
+                        .isPresent()) {
+            return;
+        }
+        List<SampledWrite> shipped = List.of();
+        try (var stored = open(store, last)) {
+            shipped = last.verify(stored, signers, OutputStream.nullOutputStream());
+        } catch (BackupStoreException | BackupCryptoException _) {
+            // The member's log may still show the loss.
+        }
+        var found = shipped.isEmpty()
+                ? List.<SampledWrite>of()
+                : member.apply(new DataFingerprint(
+                                clusterId,
+                                last.revision(),
+                                last.revision(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.of(shipped)))
+                        .listWrites();
+        boolean hasLastWrite =
+                shipped.stream().anyMatch(write -> write.revision() == last.revision() && found.contains(write));
+        if (shipped.stream().anyMatch(write -> found.stream().anyMatch(write::contradicts))
+                || (!hasLastWrite && source.findEntry(last.toEndOfLog(false)) == RemoteWal.Presence.REPLACED)) {
+            recordDivergence(store, last.history());
         }
     }
 

@@ -179,7 +179,8 @@ public final class InventoryCluster implements ShippedCluster {
                                         action instanceof BackUpFiles files ? files.withFilesOf(earlier) : action)
                                 .findFailure();
                         if (failure.isPresent()) {
-                            throw new IOException(host.getKey() + ": " + failure.get());
+                            throw new IOException(
+                                    host.getKey() + ": " + failure.get().summary());
                         }
                     }
                 }

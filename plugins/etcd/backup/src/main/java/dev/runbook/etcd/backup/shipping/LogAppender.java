@@ -2,10 +2,12 @@ package dev.runbook.etcd.backup.shipping;
 
 import dev.runbook.etcd.backup.catalog.LogPiece;
 import dev.runbook.etcd.backup.catalog.LogPiece.Position;
+import dev.runbook.etcd.core.copies.SampledWrite;
 import dev.runbook.etcd.core.wal.LogGapException;
 import dev.runbook.etcd.core.wal.RaftEntry;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +36,7 @@ final class LogAppender implements AutoCloseable {
     private @Nullable LogPieceWriter merged;
 
     private int mergedPieces;
+    private List<SampledWrite> samples = List.of();
 
     LogAppender(ShippingTarget target, End end) {
         this.target = target;
@@ -76,14 +79,15 @@ final class LogAppender implements AutoCloseable {
     }
 
     /** Uploads the new entries, or a heartbeat if there are none. */
-    void publish(long revision, Instant time) throws IOException {
+    void publish(long revision, Instant time, List<SampledWrite> writes) throws IOException {
+        samples = writes;
         if (!isContinued) {
             throw new LogGapException("the shipped entry " + position.index() + " is missing");
         }
         mergedPieces += piece == null ? 0 : 1;
         try (var writer = piece == null ? new LogPieceWriter(target, published.history(), position) : piece) {
             piece = null;
-            published = End.of(writer.publish(position, Math.max(revision, published.revision()), time));
+            published = End.of(writer.publish(position, Math.max(revision, published.revision()), time, writes));
         }
     }
 
@@ -97,6 +101,7 @@ final class LogAppender implements AutoCloseable {
     Upload takeMergedPiece() {
         var writer = merged;
         var end = published;
+        var writes = samples;
         boolean isUseful =
                 mergedPieces > 1 && position.index() == end.position().index();
         merged = null;
@@ -104,7 +109,7 @@ final class LogAppender implements AutoCloseable {
         return () -> {
             try (writer) {
                 if (writer != null && isUseful) {
-                    writer.publish(end.position(), end.revision(), end.time());
+                    writer.publish(end.position(), end.revision(), end.time(), writes);
                 }
             }
         };

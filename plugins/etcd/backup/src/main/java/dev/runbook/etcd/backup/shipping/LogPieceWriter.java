@@ -6,6 +6,7 @@ import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.backup.StreamDigest;
 import dev.runbook.etcd.backup.catalog.LogPiece;
 import dev.runbook.etcd.cluster.wal.UnlinkedFile;
+import dev.runbook.etcd.core.copies.SampledWrite;
 import dev.runbook.etcd.core.wal.RaftEntry;
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
@@ -14,6 +15,7 @@ import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 
 /** Collects entries for one {@link LogPiece} in a temporary file, which has no name and is already encrypted. */
 final class LogPieceWriter implements AutoCloseable {
@@ -45,7 +47,7 @@ final class LogPieceWriter implements AutoCloseable {
     }
 
     /** Uploads the entries. The arguments are those of {@link LogPiece}. */
-    LogPiece publish(LogPiece.Position end, long revision, Instant time) throws IOException {
+    LogPiece publish(LogPiece.Position end, long revision, Instant time, List<SampledWrite> writes) throws IOException {
         if (end.index() == start.index()) {
             // An empty stream would not be recognized as compressed.
             entries.writeInt(0);
@@ -68,6 +70,7 @@ final class LogPieceWriter implements AutoCloseable {
                         .sign(piece.name().getBytes(StandardCharsets.US_ASCII), BackupManifest.NAMESPACE);
                 upload.outputStream().write(signature.getBytes(StandardCharsets.US_ASCII));
             }
+            upload.outputStream().write(LogPiece.formatSamples(writes).getBytes(StandardCharsets.US_ASCII));
             upload.publish();
         }
         return piece;

@@ -288,7 +288,7 @@ public final class LogShipper implements AutoCloseable {
                 for (long index = first; index <= entries.lastIndex(); index++) {
                     appender.append(entries.getRaftEntry(index));
                 }
-                appender.publish(end.revision(), end.time());
+                appender.publish(end.revision(), end.time(), List.of());
                 return Optional.of(appender.published());
             }
         }

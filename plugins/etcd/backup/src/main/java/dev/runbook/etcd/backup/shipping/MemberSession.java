@@ -22,6 +22,7 @@ final class MemberSession implements AutoCloseable {
     private final LogAppender appender;
     private final RemoteWalFollower follower;
     private final EtcdMemberClient client;
+    private final RecentWrites recentWrites = new RecentWrites();
 
     MemberSession(ShippingTarget target, ShippedCluster.Member member, LogAppender.End end, Clock clock)
             throws NodeUnreachableException, MemberUnreachableException {
@@ -57,13 +58,17 @@ final class MemberSession implements AutoCloseable {
             throw new LogGapException.DivergedException("the member's log ends before the shipped entry "
                     + published.position().index());
         }
-        boolean hasLaterEntries = follower.readTo(status, appender::append);
+        boolean hasLaterEntries = follower.readTo(status, entry -> {
+            appender.append(entry);
+            recentWrites.add(entry);
+        });
         if (isFirst
                 || appender.hasNewEntries()
                 || Duration.between(published.time(), time).abs().compareTo(HEARTBEAT_INTERVAL) >= 0) {
             // etcd raises its revision just before its applied index, so the revision may be that of the next entry.
             boolean mayBeAhead = hasLaterEntries && appender.lastIndex() == status.raftAppliedIndex();
-            appender.publish(status.revision() - (mayBeAhead ? 1 : 0), time);
+            long revision = status.revision() - (mayBeAhead ? 1 : 0);
+            appender.publish(revision, time, recentWrites.sample(client, revision));
         }
     }
 

@@ -83,7 +83,7 @@ public record DefaultBackupWriter(BackupStoreFactory stores, Clock clock, String
             throws IOException, NodeUnreachableException, MemberUnreachableException {
         var revision = new StreamingRevisionScanner();
         try (var store = stores.open(target.store());
-                var metadata = new SnapshotMetadataCollector(source, readEarlierBackups(store))) {
+                var metadata = new SnapshotMetadataCollector(source, store, readEarlierBackups(store))) {
             var stored = writeBackupPart(store, target, "", plain -> {
                 var streamed = source.stream(new RevisionScanningOutputStream(plain, revision));
                 long latest = findLatestRevision(revision, target);

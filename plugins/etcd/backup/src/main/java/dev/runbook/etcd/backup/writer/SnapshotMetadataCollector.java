@@ -1,21 +1,25 @@
 package dev.runbook.etcd.backup.writer;
 
+import com.google.common.base.Throwables;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.backup.actions.BackupWriter;
 import dev.runbook.etcd.backup.catalog.BackupContinuity;
 import dev.runbook.etcd.backup.catalog.StoredLog;
+import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient;
 import dev.runbook.etcd.cluster.client.MemberComparison;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
 import dev.runbook.etcd.cluster.probes.BestEffortConsistencyProbe;
 import dev.runbook.etcd.core.copies.DataFingerprint;
+import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.function.UnaryOperator;
 
 /**
  * Collects the metadata for a snapshot's manifest. The member's status is read before the snapshot is sent. The HashKV
@@ -29,12 +33,13 @@ final class SnapshotMetadataCollector implements AutoCloseable {
     private volatile long snapshotRevision;
     private volatile long snapshotIndex;
 
-    SnapshotMetadataCollector(BackupWriter.SnapshotStreamSource source, Optional<StoredLog> earlier)
+    SnapshotMetadataCollector(BackupWriter.SnapshotStreamSource source, BackupStore store, Optional<StoredLog> earlier)
             throws NodeUnreachableException, MemberUnreachableException {
         try (var member = source.openMember()) {
             var status = member.readStatus();
             var members = member.listMembers();
-            this.task = new FutureTask<>(() -> collectMetadata(source, earlier, status, members, snapshotRevision));
+            this.task =
+                    new FutureTask<>(() -> collectMetadata(source, store, earlier, status, members, snapshotRevision));
         }
         this.thread = Thread.ofVirtual().name("facts").unstarted(task);
     }
@@ -46,13 +51,14 @@ final class SnapshotMetadataCollector implements AutoCloseable {
     }
 
     /** Waits for the snapshot metadata. The wait is bounded because every request to the member has a deadline. */
-    BackupManifest.Snapshot awaitResult() throws InterruptedIOException {
+    BackupManifest.Snapshot awaitResult() throws IOException {
         try {
             return task.get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted");
         } catch (ExecutionException e) {
+            Throwables.throwIfInstanceOf(e.getCause(), IOException.class);
             throw new IllegalStateException(e.getCause());
         }
     }
@@ -71,10 +77,12 @@ final class SnapshotMetadataCollector implements AutoCloseable {
 
     private BackupManifest.Snapshot collectMetadata(
             BackupWriter.SnapshotStreamSource source,
+            BackupStore store,
             Optional<StoredLog> earlier,
             EtcdMemberClient.MemberStatusReport status,
             List<EtcdMemberClient.MemberListEntry> members,
-            long revision) {
+            long revision)
+            throws IOException {
         var hashKv = status.databaseSize() > BestEffortConsistencyProbe.MAX_HASHED_BYTES
                 ? Optional.<BackupManifest.HashKv>empty()
                 : tryQueryMember(source, member -> member.computeHashAt(revision))
@@ -96,15 +104,15 @@ final class SnapshotMetadataCollector implements AutoCloseable {
                 Optional.empty(),
                 source.side(),
                 Optional.of(snapshotIndex));
-        return earlier.map(log -> new BackupContinuity(log.backups(), source.side())
-                        .compare(
-                                snapshot,
-                                log::describeWritesAfter,
-                                other -> tryQueryMember(
-                                                source, member -> MemberComparison.readFingerprint(member, other))
-                                        .orElseGet(() ->
-                                                DataFingerprint.ofRevision(status.clusterId(), Math.max(1, revision)))))
-                .orElse(snapshot);
+        if (earlier.isEmpty() || closed) {
+            return snapshot;
+        }
+        UnaryOperator<DataFingerprint> evidence =
+                other -> tryQueryMember(source, member -> MemberComparison.readFingerprint(member, other))
+                        .orElseGet(() -> DataFingerprint.ofRevision(status.clusterId(), Math.max(1, revision)));
+        var log = earlier.get();
+        log.compareEnd(store, status.clusterId(), source, evidence);
+        return new BackupContinuity(log.backups(), source.side()).compare(snapshot, log::describeWritesAfter, evidence);
     }
 
     @FunctionalInterface

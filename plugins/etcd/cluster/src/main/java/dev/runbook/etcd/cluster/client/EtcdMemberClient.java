@@ -72,6 +72,11 @@ public interface EtcdMemberClient extends AutoCloseable {
     /** Returns the value of a key from this member's local data, without contacting other members. */
     Optional<byte[]> readValue(String key) throws MemberUnreachableException;
 
+    /** Like {@link #readValue}, with the metadata of the key. Temporary and simulated members cannot do so. */
+    default Optional<KeyEntry> readEntry(byte[] key) throws MemberUnreachableException {
+        throw new MemberUnreachableException("the revisions of this member's keys cannot be read");
+    }
+
     /** Returns the member's metrics in the Prometheus text format. */
     String fetchMetrics() throws MemberUnreachableException;
 

@@ -142,6 +142,11 @@ record JetcdMemberClient(ReadOnlyEtcdClient reader, MetricsClient metrics, Optio
     }
 
     @Override
+    public Optional<KeyEntry> readEntry(byte[] key) throws MemberUnreachableException {
+        return executeRequest(() -> reader.getKeyEntry(ByteString.copyFrom(key)));
+    }
+
+    @Override
     public String fetchMetrics() throws MemberUnreachableException {
         return executeRequest(metrics::fetchMetricsPage);
     }

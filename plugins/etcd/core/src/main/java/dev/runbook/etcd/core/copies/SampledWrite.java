@@ -29,7 +29,7 @@ public record SampledWrite(long revision, int keys, long key, int value) {
         return new SampledWrite(revision, keys, key, -1);
     }
 
-    boolean contradicts(SampledWrite other) {
+    public boolean contradicts(SampledWrite other) {
         return revision == other.revision && keys == other.keys && !equals(other);
     }
 }

@@ -3,6 +3,7 @@ package dev.runbook.etcd.core.wal;
 import dev.runbook.api.model.Sha256;
 import dev.runbook.etcd.core.bbolt.MappedMemoryReader;
 import dev.runbook.etcd.core.store.ProtobufView;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 
 /** An encoded Raft entry (raft: raftpb/raft.proto). The accessors throw if the message is malformed. */
@@ -13,6 +14,11 @@ public record RaftEntry(ProtobufView message) {
 
     public long index() {
         return message.getLong(3);
+    }
+
+    /** Returns the request. A configuration change has none. */
+    public WalRequest parseRequest() {
+        return WalRequest.parse(message.getLong(1) == 0 ? message.getBytes(4) : MemorySegment.NULL);
     }
 
     public byte[] toByteArray() {

@@ -256,7 +256,7 @@ public final class WriteAheadLog {
         }
 
         public WalRequest getRequest(long index) {
-            return WalRequest.parse(getPayload(index));
+            return getRaftEntry(index).parseRequest();
         }
 
         /**

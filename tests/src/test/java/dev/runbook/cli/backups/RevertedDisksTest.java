@@ -1,0 +1,136 @@
+package dev.runbook.cli.backups;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Maps;
+import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliResult;
+import dev.runbook.cli.testing.CliRunner;
+import dev.runbook.cli.testing.LocalHostInventory;
+import dev.runbook.etcd.backup.shipping.LogShipper;
+import dev.runbook.etcd.backup.shipping.ShippedCluster;
+import dev.runbook.etcd.backup.shipping.ShippingTarget;
+import dev.runbook.etcd.backup.store.directory.FileSystemBackupStore;
+import dev.runbook.etcd.cluster.lineage.CurrentCluster;
+import dev.runbook.etcd.core.wal.WriteAheadLog;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Takes backups without SSH, and so without a member's log, while the shipper is down. */
+@Tag("slow")
+class RevertedDisksTest {
+    @TempDir
+    private Path directory;
+
+    @Test
+    void reportsLossOfShippedWritesAfterClusterHasPassedTheirRevision() throws Exception {
+        var store = Files.createDirectory(directory.resolve("prod"));
+        try (var site = new LocalSite(
+                directory, "first", new Random(1), Optional.empty(), new TreeMap<>(Map.of(1L, Map.of())))) {
+            site.write();
+            ship(site, store);
+            site.write();
+            backUp(site, store).expect(ExitCode.DONE);
+            site.runShell("cp -r --sparse=always data saved");
+            var saved = new TreeMap<>(site.states);
+            site.write();
+            site.write();
+            ship(site, store);
+            long shipped = site.states.lastKey();
+
+            var all = site.listRunning();
+            site.kill(all);
+            site.runShell("rm -r data; mv saved data");
+            site.states = saved;
+            site.start(all, "existing");
+            while (site.states.lastKey() <= shipped) {
+                site.write();
+            }
+
+            assertThat(backUp(site, store).expect(ExitCode.STUCK).stderr()).contains("-e until=" + shipped);
+            assertThat(run("backups", "status", store.toString())
+                            .expect(ExitCode.CHANGES)
+                            .stderr())
+                    .contains("the cluster has lost data");
+            var group = Files.writeString(directory.resolve("group.ini"), "[etcd]\na\n[kube_control_plane]\n");
+            assertThat(run(
+                                    "plan",
+                                    "restore",
+                                    "-i",
+                                    LocalHostInventory.create(directory).toString(),
+                                    "-i",
+                                    group.toString(),
+                                    "-e",
+                                    "snapshot=" + store + "/latest")
+                            .stderr())
+                    .contains("[latest-after-loss]", "-e until=" + shipped);
+        }
+    }
+
+    private CliResult run(String... arguments) {
+        return new CliRunner(directory.resolve("state")).run(directory, Map.of(), List.of(arguments));
+    }
+
+    private CliResult backUp(LocalSite site, Path store) {
+        return run(
+                "backups",
+                "create",
+                store.toString(),
+                "--allow-unencrypted",
+                "--endpoints=http://127.0.0.1:" + site.getAnyMember().clientPort);
+    }
+
+    /** Starts a shipper, and stops it after one round. */
+    private void ship(LocalSite site, Path store) throws IOException {
+        var cluster = new ShippedCluster() {
+            @Override
+            public Examination examine() {
+                var names = site.listRunning();
+                var observed = names.stream()
+                        .map(name -> site.observe(name, List.of()))
+                        .toList();
+                return new Examination(
+                        CurrentCluster.decide(observed, List.of(), Optional.empty()),
+                        Maps.toMap(names, site::connect),
+                        Set.of());
+            }
+
+            @Override
+            public boolean hasChanged() {
+                return false;
+            }
+
+            @Override
+            public Optional<String> findActiveRun() {
+                return Optional.empty();
+            }
+
+            @Override
+            public void backUp() {
+                RevertedDisksTest.this.backUp(site, store).expect(ExitCode.DONE);
+            }
+
+            @Override
+            public List<WriteAheadLog> readArchive(long clusterId, long index) {
+                return List.of();
+            }
+        };
+        var notes = new ArrayList<String>();
+        var target = new ShippingTarget(new FileSystemBackupStore(store), List.of(), Optional.empty());
+        try (var shipper = new LogShipper(cluster, target, Clock.systemUTC(), Runnable::run, notes::add)) {
+            assertThat(shipper.runRound()).as("%s", notes).isTrue();
+        }
+    }
+}
