@@ -34,6 +34,7 @@
     <module>plugins/etcd/core</module>
     <module>plugins/etcd/cluster</module>
     <module>plugins/etcd/backup</module>
+    <module>plugins/etcd/history</module>
     <module>plugins/etcd/operations</module>
     <module>plugins/etcd/objects</module>
     <module>plugins/etcd/doctor</module>
@@ -424,6 +425,11 @@
       <dependency>
         <groupId>dev.runbook</groupId>
         <artifactId>runbook-etcd-backup</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.runbook</groupId>
+        <artifactId>runbook-etcd-history</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -78,6 +78,10 @@
     </dependency>
     <dependency>
       <groupId>dev.runbook</groupId>
+      <artifactId>runbook-etcd-history</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.runbook</groupId>
       <artifactId>runbook-etcd-operations</artifactId>
     </dependency>
     <dependency>

@@ -11,7 +11,7 @@
   </parent>
   <artifactId>runbook-etcd-backup</artifactId>
   <name>runbook: etcd backup</name>
-  <description>Backup stores, the catalog, retention and schedules.</description>
+  <description>Taking backups, their format, their stores and schedules.</description>
 
   <properties>
     <!-- Maven Central has no runnable jar of 4.4.0. -->

@@ -16,7 +16,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.runbook</groupId>
-      <artifactId>runbook-etcd-backup</artifactId>
+      <artifactId>runbook-etcd-history</artifactId>
     </dependency>
     <dependency>
       <groupId>io.fabric8</groupId>

@@ -26,7 +26,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.runbook</groupId>
-      <artifactId>runbook-etcd-backup</artifactId>
+      <artifactId>runbook-etcd-history</artifactId>
     </dependency>
     <dependency>
       <groupId>org.bouncycastle</groupId>

@@ -53,7 +53,7 @@ import dev.runbook.engine.controller.reports.json.JsonLinesWriter;
 import dev.runbook.engine.controller.store.DecryptedFileCleaner;
 import dev.runbook.engine.formats.text.OutputStyle;
 import dev.runbook.engine.runtime.text.ControlCharacterEscaper;
-import dev.runbook.etcd.cluster.wal.HistoryCache;
+import dev.runbook.etcd.history.source.HistoryCache;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;

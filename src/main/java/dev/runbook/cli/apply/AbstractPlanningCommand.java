@@ -12,7 +12,7 @@ import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.formats.io.TemporaryDirectory;
-import dev.runbook.etcd.backup.catalog.BackupDownloadCache;
+import dev.runbook.etcd.history.store.BackupDownloadCache;
 import java.io.IOException;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;

@@ -14,7 +14,7 @@ import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.engine.runtime.plan.UnreachableHostPolicy;
 import dev.runbook.engine.transport.NodeSet;
-import dev.runbook.etcd.backup.catalog.BackupDownloadCache;
+import dev.runbook.etcd.history.store.BackupDownloadCache;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -145,7 +145,7 @@ final class BackupCreateCommand extends AbstractConnectingCommand {
             BackupEndpointSelector.SelectedMember chosen)
             throws IOException, NoSuitableMemberException {
         chosen.warnings().forEach(reason -> terminal.printNote("runbook: " + reason));
-        writer.checkTargetIsWritable(target);
+        DefaultBackupWriter.checkTargetIsWritable(writer.stores(), target);
         var progress = new DownloadProgressReporter(terminal::printNote);
         var source = new EtcdEndpointSnapshotSource(
                 members,

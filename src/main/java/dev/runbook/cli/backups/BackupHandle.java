@@ -5,9 +5,9 @@ import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.etcd.backup.catalog.Backup;
 import dev.runbook.etcd.backup.catalog.BackupFetcher;
-import dev.runbook.etcd.backup.catalog.BackupFinder;
 import dev.runbook.etcd.backup.catalog.BackupLocation;
 import dev.runbook.etcd.backup.store.BackupStore;
+import dev.runbook.etcd.history.store.BackupFinder;
 import java.io.IOException;
 import java.util.SortedMap;
 

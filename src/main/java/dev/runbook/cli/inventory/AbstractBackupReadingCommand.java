@@ -3,7 +3,7 @@ package dev.runbook.cli.inventory;
 import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.BackupKeyOptions;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.etcd.backup.catalog.BackupFinder;
+import dev.runbook.etcd.history.store.BackupFinder;
 import picocli.CommandLine.Mixin;
 
 /** A command that may read the backups in a store. */

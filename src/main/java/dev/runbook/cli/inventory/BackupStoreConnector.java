@@ -9,13 +9,14 @@ import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.crypto.AgeDecryptionKeys;
 import dev.runbook.engine.crypto.AllowedSigners;
-import dev.runbook.etcd.backup.catalog.BackupAccess;
+import dev.runbook.etcd.backup.DefaultSftpDialer;
 import dev.runbook.etcd.backup.catalog.BackupException;
-import dev.runbook.etcd.backup.catalog.JournalLineages;
 import dev.runbook.etcd.backup.store.BackupStore;
-import dev.runbook.etcd.backup.writer.BackupTransport;
 import dev.runbook.etcd.backup.writer.DefaultBackupWriter;
 import dev.runbook.etcd.cluster.lineage.Lineage;
+import dev.runbook.etcd.history.store.BackupAccess;
+import dev.runbook.etcd.history.store.BackupTransport;
+import dev.runbook.etcd.history.store.JournalLineages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ public record BackupStoreConnector(BackupKeyOptions keys, ConnectionOptions conn
     @Override
     public BackupStore openStore(String url) throws IOException {
         try {
-            return BackupTransport.createStoreFactory(new CliHostConnector(connections)
+            return DefaultSftpDialer.createStoreFactory(new CliHostConnector(connections)
                             .createConnector(Optional.empty())
                             .ssh())
                     .open(url);

@@ -4,7 +4,7 @@ import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.formats.text.ByteSizeFormatter;
-import dev.runbook.etcd.cluster.wal.HistoryCache;
+import dev.runbook.etcd.history.source.HistoryCache;
 import dev.runbook.etcd.objects.lookup.KeptChanges;
 import java.io.IOException;
 import java.nio.file.Path;

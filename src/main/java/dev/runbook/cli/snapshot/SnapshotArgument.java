@@ -6,9 +6,9 @@ import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.formats.io.TemporaryDirectory;
-import dev.runbook.etcd.backup.catalog.BackupDownloadCache;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.snapshot.SnapshotFile;
+import dev.runbook.etcd.history.store.BackupDownloadCache;
 import java.io.IOException;
 
 /** A command-line argument, as the user typed it, that names a local snapshot file or a backup in a store. */

@@ -21,10 +21,6 @@ import dev.runbook.etcd.backup.StreamDigest;
 import dev.runbook.etcd.backup.actions.BackUpFiles;
 import dev.runbook.etcd.backup.actions.BackupTarget;
 import dev.runbook.etcd.backup.actions.BackupWriter;
-import dev.runbook.etcd.backup.shipping.DataLossException;
-import dev.runbook.etcd.backup.shipping.LogShipper;
-import dev.runbook.etcd.backup.shipping.ShippedCluster;
-import dev.runbook.etcd.backup.shipping.ShippingTarget;
 import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.backup.store.StoredObject;
 import dev.runbook.etcd.backup.store.s3.S3Store;
@@ -43,6 +39,11 @@ import dev.runbook.etcd.core.identity.Member;
 import dev.runbook.etcd.core.snapshot.KeyspaceView;
 import dev.runbook.etcd.core.snapshot.SnapshotFile;
 import dev.runbook.etcd.core.wal.WriteAheadLog;
+import dev.runbook.etcd.history.shipping.DataLossException;
+import dev.runbook.etcd.history.shipping.LogShipper;
+import dev.runbook.etcd.history.shipping.ShippedCluster;
+import dev.runbook.etcd.history.shipping.ShippingTarget;
+import dev.runbook.etcd.history.store.StoreComparison;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -632,7 +633,8 @@ class ShippedWeekTest {
                     BackupTarget.SNAPSHOT,
                     List.of(recipient),
                     Optional.of(signer.privateKey()));
-            var writer = new DefaultBackupWriter(url -> S3Store.open(url, server.environment()), clock, "test", "0");
+            var writer = new DefaultBackupWriter(
+                    url -> S3Store.open(url, server.environment()), StoreComparison::read, clock, "test", "0");
             try {
                 var manifest = writer.writeSnapshot(target, new Source(member, BackupSide.of(found.answer(), side)));
                 histories.put(

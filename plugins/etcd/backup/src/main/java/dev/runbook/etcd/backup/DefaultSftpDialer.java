@@ -3,7 +3,10 @@ package dev.runbook.etcd.backup;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig;
 import dev.runbook.engine.transport.ssh.SshConnector;
+import dev.runbook.engine.transport.ssh.SshSettings;
 import dev.runbook.etcd.backup.store.BackupStoreException;
+import dev.runbook.etcd.backup.store.BackupStoreFactory;
+import dev.runbook.etcd.backup.store.factory.DefaultBackupStoreFactory;
 import dev.runbook.etcd.backup.store.sftp.SftpDialer;
 import dev.runbook.etcd.backup.store.sftp.SftpLocation;
 import java.util.ArrayList;
@@ -49,5 +52,11 @@ public record DefaultSftpDialer(SshConnector ssh, String user) implements SftpDi
                 .replaceFirst("set ansible_connection to openssh .*, or ", "")
                 .replace("ansible_ssh_private_key_file", "key=FILE in the store URL")
                 .replace("ansible_host", "the store URL");
+    }
+
+    /** Returns the factory for every kind of store. */
+    public static BackupStoreFactory createStoreFactory(SshSettings ssh) {
+        return new DefaultBackupStoreFactory(
+                new DefaultSftpDialer(new SshConnector(ssh), System.getProperty("user.name")), ssh.localEnvironment());
     }
 }

@@ -5,6 +5,7 @@ import dev.runbook.api.step.StepType;
 import dev.runbook.etcd.backup.steps.BackupCapability;
 import dev.runbook.etcd.cluster.Capability;
 import dev.runbook.etcd.cluster.ClusterCapability;
+import dev.runbook.etcd.history.archive.ArchiveCapability;
 import dev.runbook.etcd.operations.certificates.CertificatesCapability;
 import dev.runbook.etcd.operations.encryption.EncryptionCapability;
 import dev.runbook.etcd.operations.maintenance.MaintenanceCapability;
@@ -21,6 +22,7 @@ public final class EtcdPlugin implements Plugin {
     static final List<Capability> CAPABILITIES = List.of(
             new ClusterCapability(),
             new BackupCapability(),
+            new ArchiveCapability(),
             new RestoreCapability(),
             new MembersCapability(),
             new UpgradeCapability(),

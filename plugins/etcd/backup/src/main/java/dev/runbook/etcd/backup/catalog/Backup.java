@@ -4,7 +4,6 @@ import dev.runbook.etcd.backup.BackupCheckResult;
 import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.backup.BackupName;
 import dev.runbook.etcd.backup.catalog.BackupPart.ManifestState;
-import dev.runbook.etcd.backup.retention.StoredBackup.IntegrityStatus;
 import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.backup.store.StoredObject;
 import java.util.List;
@@ -94,7 +93,7 @@ public record Backup(
     }
 
     /** Returns whether the operator has accepted that later backups lack the writes of this backup. */
-    boolean isLossAccepted() {
+    public boolean isLossAccepted() {
         var acceptance = resolveAcceptanceName();
         return objects.stream().anyMatch(object -> object.name().equals(acceptance));
     }
@@ -143,14 +142,14 @@ public record Backup(
     }
 
     /** Returns the listed version of an object, or the current version if the object is not listed. */
-    StoredObject findObject(String objectName) {
+    public StoredObject findObject(String objectName) {
         return objects.stream()
                 .filter(object -> object.name().equals(objectName))
                 .findFirst()
                 .orElseGet(() -> new StoredObject(objectName, 0, name.taken()));
     }
 
-    String resolveObjectName(String fileName) {
+    public String resolveObjectName(String fileName) {
         return directory.isEmpty() ? fileName : directory + "/" + fileName;
     }
 

@@ -5,7 +5,7 @@ import dev.runbook.etcd.backup.store.BackupStoreException;
 import java.io.IOException;
 
 /** Thrown when a backup cannot be found or cannot be saved locally. */
-public sealed class BackupException extends IOException permits UnknownLatestException {
+public class BackupException extends IOException {
     private final String hint;
 
     public BackupException(String message, String hint) {

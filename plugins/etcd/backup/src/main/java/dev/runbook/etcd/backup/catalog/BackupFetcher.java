@@ -17,6 +17,7 @@ import dev.runbook.etcd.backup.bundle.HostFileTarArchive.InvalidArchiveException
 import dev.runbook.etcd.backup.catalog.BackupPart.ManifestState;
 import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.backup.store.BackupStoreException;
+import dev.runbook.etcd.backup.store.StoredObject;
 import dev.runbook.etcd.backup.store.directory.FileSystemBackupStore;
 import dev.runbook.etcd.core.bbolt.BboltFile;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
@@ -51,6 +52,9 @@ public final class BackupFetcher {
 
     /** The number of bytes needed to read the header line of an age file, which identifies the format. */
     private static final int FORMAT_PREFIX_BYTES = 64;
+
+    /** The maximum size in bytes of a backup manifest or check result. A manifest that lists 10,000 files is 1.5 MB. */
+    private static final int MAX_METADATA_BYTES = 16 << 20;
 
     private final BackupStore store;
     private final AgeDecryptionKeys identities;
@@ -223,10 +227,9 @@ public final class BackupFetcher {
         }
         var writtenAs = backup.findNameInManifestOf(partName);
         var name = backup.resolveObjectName(writtenAs.baseName() + "." + partName + ".json");
-        var json = BackupCatalog.readMetadataObject(store, backup.findObject(name));
+        var json = readMetadataObject(store, backup.findObject(name));
         var signature = part.signed()
-                ? Optional.of(
-                        new String(BackupCatalog.readMetadataObject(store, backup.findObject(name + ".sig")), UTF_8))
+                ? Optional.of(new String(readMetadataObject(store, backup.findObject(name + ".sig")), UTF_8))
                 : Optional.<String>empty();
         if (signers.isPresent()) {
             verifySignature(signers.get(), store.url() + "/" + name, json, signature, backup.name());
@@ -249,6 +252,13 @@ public final class BackupFetcher {
                     backup, "backup part " + partName + " is not encrypted, but other parts are");
         }
         return new RawBackupManifest(manifest, new String(json, UTF_8), signature);
+    }
+
+    /** Reads a manifest, a signature or a check result. */
+    public static byte[] readMetadataObject(BackupStore store, StoredObject object) throws IOException {
+        try (var bytes = store.readVersion(object)) {
+            return bytes.readNBytes(MAX_METADATA_BYTES);
+        }
     }
 
     private static BackupException createUnusablePartError(Backup backup, BackupPart part) {
@@ -373,7 +383,7 @@ public final class BackupFetcher {
      * Verifies a manifest's signature against the keys that were valid when the backup was taken, even if they have
      * since expired.
      */
-    static void verifySignature(
+    public static void verifySignature(
             AllowedSigners signers, String name, byte[] json, Optional<String> signature, BackupName backup)
             throws BackupCryptoException {
         var text = signature.orElseThrow(() -> createNotSignedError(name));

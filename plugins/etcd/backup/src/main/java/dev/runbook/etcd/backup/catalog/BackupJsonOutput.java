@@ -4,7 +4,6 @@ import dev.runbook.api.step.Doc;
 import dev.runbook.engine.controller.reports.json.JsonOutputRecord;
 import dev.runbook.etcd.backup.BackupCheckResult;
 import dev.runbook.etcd.backup.bundle.BackupCompletenessFinding;
-import dev.runbook.etcd.backup.retention.StoredBackup.IntegrityStatus;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -30,7 +30,7 @@ public record BackupPart(String name, Optional<StoredObject> data, ManifestState
      * Parses a backup manifest and checks that it describes the given backup and part. Without this check, an attacker
      * could rename an old backup to make it look recent.
      */
-    static ManifestState parseManifest(byte[] json, BackupName backup, String part) {
+    public static ManifestState parseManifest(byte[] json, BackupName backup, String part) {
         try {
             var manifest = BackupJsonCodec.parseManifest(json);
             if (manifest.stored().size() < 0 || manifest.stored().plainSize() < 0) {

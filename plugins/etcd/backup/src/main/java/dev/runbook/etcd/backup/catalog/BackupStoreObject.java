@@ -15,18 +15,19 @@ import java.util.regex.Pattern;
  * @param directory the directory within the store, or empty for the top level
  * @param part {@code db} or the host name, or empty for a check result or an acceptance, which apply to the entire backup
  */
-record BackupStoreObject(StoredObject stored, String directory, BackupName backup, ObjectType role, String part) {
-    enum ObjectType {
+public record BackupStoreObject(
+        StoredObject stored, String directory, BackupName backup, ObjectType role, String part) {
+    public enum ObjectType {
         MANIFEST,
         SIGNATURE,
         CHECK,
         DATA
     }
 
-    static final String SNAPSHOT = "db";
+    public static final String SNAPSHOT = "db";
 
     /** Ends the name of an empty object, which states that the operator has accepted the loss of the backup's writes. */
-    static final String ACCEPTANCE = "loss-accepted";
+    public static final String ACCEPTANCE = "loss-accepted";
 
     private static final Pattern NAME =
             Pattern.compile("(?:(.*)/)?([^/]+?-\\d{8}T\\d{6}Z-r(?:X|\\d{1,18})(?:-[0-9a-f]{8})?)\\.([^/]+)");
@@ -37,7 +38,7 @@ record BackupStoreObject(StoredObject stored, String directory, BackupName backu
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'").withZone(ZoneOffset.UTC);
 
     /** Parses the name of a stored object. Returns empty if the object does not belong to a backup. */
-    static Optional<BackupStoreObject> fromStoredObject(StoredObject stored) {
+    public static Optional<BackupStoreObject> fromStoredObject(StoredObject stored) {
         var name = NAME.matcher(stored.name());
         if (!name.matches()) {
             return Optional.empty();
@@ -65,7 +66,7 @@ record BackupStoreObject(StoredObject stored, String directory, BackupName backu
         return Optional.of(new BackupStoreObject(stored, directory, backup, ObjectType.DATA, part));
     }
 
-    static boolean isCheckResult(StoredObject stored) {
+    public static boolean isCheckResult(StoredObject stored) {
         return fromStoredObject(stored)
                 .filter(object -> object.role() == ObjectType.CHECK)
                 .isPresent();

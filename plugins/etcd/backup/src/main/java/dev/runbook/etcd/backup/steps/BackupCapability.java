@@ -4,11 +4,11 @@ import dev.runbook.api.facts.Facts;
 import dev.runbook.api.step.StepType;
 import dev.runbook.engine.runtime.facts.FactProvider.FactSources;
 import dev.runbook.engine.runtime.facts.FactProvider.HostFactRequest;
+import dev.runbook.etcd.backup.KnownSides;
 import dev.runbook.etcd.backup.ListedMembers;
 import dev.runbook.etcd.backup.actions.BackupAction;
 import dev.runbook.etcd.backup.actions.SaveSnapshot;
 import dev.runbook.etcd.backup.actions.StreamSnapshot;
-import dev.runbook.etcd.backup.catalog.BackupDownloadCache;
 import dev.runbook.etcd.cluster.Capability;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.lineage.ObservedMember;
@@ -19,7 +19,7 @@ import java.util.List;
 public final class BackupCapability implements Capability {
     @Override
     public List<StepType<?>> steps() {
-        return List.of(new SnapshotStep(), new BackupPkiStep(), new ArchiveSettingsStep());
+        return List.of(new SnapshotStep(), new BackupPkiStep());
     }
 
     @Override
@@ -41,7 +41,7 @@ public final class BackupCapability implements Capability {
         }
         facts = addMembers(facts, ListedMembers.observeOmitted(sources.fleet(), facts));
         for (var request : own) {
-            if (request.store().isPresent() && sources.files().remote() instanceof BackupDownloadCache stores) {
+            if (request.store().isPresent() && sources.files().remote() instanceof KnownSides.Reader stores) {
                 var sides = stores.readSides(request.store().get());
                 facts = facts.withRecordsFrom(sides::listLineages);
                 facts = addMembers(facts, sides.listAbsentMembers(facts.findCurrentWithOtherMembers()));

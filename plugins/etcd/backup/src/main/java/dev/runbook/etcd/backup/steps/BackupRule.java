@@ -8,7 +8,8 @@ import dev.runbook.engine.controller.stages.PlanPreflight;
 import dev.runbook.engine.language.RunbookLoadResult;
 import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.engine.runtime.plan.PlanRule;
-import dev.runbook.etcd.backup.writer.BackupTransport;
+import dev.runbook.etcd.backup.DefaultSftpDialer;
+import dev.runbook.etcd.backup.writer.DefaultBackupWriter;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
 import dev.runbook.etcd.cluster.snapshot.BackupResolver;
 import dev.runbook.etcd.cluster.snapshot.CachingSnapshotReader;
@@ -48,7 +49,8 @@ public final class BackupRule implements PlanRule, PlanPreflight {
                         .findController()
                         .orElseThrow(() ->
                                 new IOException("backup stores are not supported with this type of host connection"));
-                BackupTransport.createWriter(controller).checkTargetIsWritable(target);
+                DefaultBackupWriter.checkTargetIsWritable(
+                        DefaultSftpDialer.createStoreFactory(controller.ssh()), target);
             } catch (IOException e) {
                 problems.add(Problem.onCommandLine(
                         "store-access-failed", "cannot write backup " + target + ": " + e.getMessage(), ""));

@@ -3,8 +3,8 @@ package dev.runbook.etcd.backup.writer;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.backup.BackupSide;
+import dev.runbook.etcd.backup.KnownSides;
 import dev.runbook.etcd.backup.ListedMembers;
-import dev.runbook.etcd.backup.catalog.BackupSides;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient.MemberStatusReport;
 import dev.runbook.etcd.cluster.client.MemberComparison;
@@ -67,7 +67,7 @@ public record BackupEndpointSelector(MemberDialer dialer, Optional<MemberDialer.
      * @param earlier the backups in the store, which may know a side whose hosts are down
      * @throws NoSuitableMemberException if no member can be backed up
      */
-    public List<SelectedMember> selectMembersForBackup(List<EtcdConnectionConfig> endpoints, BackupSides earlier)
+    public List<SelectedMember> selectMembersForBackup(List<EtcdConnectionConfig> endpoints, KnownSides earlier)
             throws NoSuitableMemberException {
         var given = List.copyOf(
                 NodeSet.runInParallel(endpoints, this::queryEndpoint).values());

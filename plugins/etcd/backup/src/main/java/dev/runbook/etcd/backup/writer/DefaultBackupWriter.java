@@ -21,7 +21,6 @@ import dev.runbook.etcd.backup.actions.BackupTarget;
 import dev.runbook.etcd.backup.actions.BackupWriter;
 import dev.runbook.etcd.backup.bundle.HostFileTarArchive;
 import dev.runbook.etcd.backup.catalog.BackupException;
-import dev.runbook.etcd.backup.catalog.StoredLog;
 import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.backup.store.BackupStoreFactory;
@@ -45,7 +44,8 @@ import java.util.Optional;
  * Writes compressed and encrypted backups to stores. Each part's manifest is written last, so a part without a manifest
  * is incomplete.
  */
-public record DefaultBackupWriter(BackupStoreFactory stores, Clock clock, String controller, String version)
+public record DefaultBackupWriter(
+        BackupStoreFactory stores, EarlierBackups.Reader earlier, Clock clock, String controller, String version)
         implements BackupWriter {
     private static final int BUFFER_SIZE = 1 << 18;
 
@@ -55,7 +55,7 @@ public record DefaultBackupWriter(BackupStoreFactory stores, Clock clock, String
      *
      * @throws IOException if the check fails. The one-line message gives the reason and a hint.
      */
-    public void checkTargetIsWritable(BackupTarget target) throws IOException {
+    public static void checkTargetIsWritable(BackupStoreFactory stores, BackupTarget target) throws IOException {
         try (var store = stores.open(target.store());
                 var _ = store.create(target.name() + ".json")) {
             store.checkReadable();
@@ -83,7 +83,7 @@ public record DefaultBackupWriter(BackupStoreFactory stores, Clock clock, String
             throws IOException, NodeUnreachableException, MemberUnreachableException {
         var revision = new StreamingRevisionScanner();
         try (var store = stores.open(target.store());
-                var metadata = new SnapshotMetadataCollector(source, store, readEarlierBackups(store))) {
+                var metadata = new SnapshotMetadataCollector(source, readEarlierBackups(store))) {
             var stored = writeBackupPart(store, target, "", plain -> {
                 var streamed = source.stream(new RevisionScanningOutputStream(plain, revision));
                 long latest = findLatestRevision(revision, target);
@@ -112,9 +112,9 @@ public record DefaultBackupWriter(BackupStoreFactory stores, Clock clock, String
         }
     }
 
-    private Optional<StoredLog> readEarlierBackups(BackupStore store) {
+    private Optional<EarlierBackups> readEarlierBackups(BackupStore store) {
         try {
-            return Optional.of(StoredLog.read(store, Optional.empty(), clock.instant()));
+            return Optional.of(earlier.read(store, clock.instant()));
         } catch (IOException e) {
             // Credentials that may not list the store must still be able to back up. The result has a warning.
             return Optional.empty();

@@ -1,12 +1,8 @@
 package dev.runbook.etcd.backup.writer;
 
-import com.google.common.base.Throwables;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.backup.actions.BackupWriter;
-import dev.runbook.etcd.backup.catalog.BackupContinuity;
-import dev.runbook.etcd.backup.catalog.StoredLog;
-import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient;
 import dev.runbook.etcd.cluster.client.MemberComparison;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
@@ -33,13 +29,12 @@ final class SnapshotMetadataCollector implements AutoCloseable {
     private volatile long snapshotRevision;
     private volatile long snapshotIndex;
 
-    SnapshotMetadataCollector(BackupWriter.SnapshotStreamSource source, BackupStore store, Optional<StoredLog> earlier)
+    SnapshotMetadataCollector(BackupWriter.SnapshotStreamSource source, Optional<EarlierBackups> earlier)
             throws NodeUnreachableException, MemberUnreachableException {
         try (var member = source.openMember()) {
             var status = member.readStatus();
             var members = member.listMembers();
-            this.task =
-                    new FutureTask<>(() -> collectMetadata(source, store, earlier, status, members, snapshotRevision));
+            this.task = new FutureTask<>(() -> collectMetadata(source, earlier, status, members, snapshotRevision));
         }
         this.thread = Thread.ofVirtual().name("facts").unstarted(task);
     }
@@ -58,7 +53,9 @@ final class SnapshotMetadataCollector implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted");
         } catch (ExecutionException e) {
-            Throwables.throwIfInstanceOf(e.getCause(), IOException.class);
+            if (e.getCause() instanceof IOException failure) {
+                throw failure;
+            }
             throw new IllegalStateException(e.getCause());
         }
     }
@@ -77,8 +74,7 @@ final class SnapshotMetadataCollector implements AutoCloseable {
 
     private BackupManifest.Snapshot collectMetadata(
             BackupWriter.SnapshotStreamSource source,
-            BackupStore store,
-            Optional<StoredLog> earlier,
+            Optional<EarlierBackups> earlier,
             EtcdMemberClient.MemberStatusReport status,
             List<EtcdMemberClient.MemberListEntry> members,
             long revision)
@@ -110,9 +106,7 @@ final class SnapshotMetadataCollector implements AutoCloseable {
         UnaryOperator<DataFingerprint> evidence =
                 other -> tryQueryMember(source, member -> MemberComparison.readFingerprint(member, other))
                         .orElseGet(() -> DataFingerprint.ofRevision(status.clusterId(), Math.max(1, revision)));
-        var log = earlier.get();
-        log.compareEnd(store, status.clusterId(), source, evidence);
-        return new BackupContinuity(log.backups(), source.side()).compare(snapshot, log::describeWritesAfter, evidence);
+        return earlier.get().compare(snapshot, source, evidence);
     }
 
     @FunctionalInterface

@@ -7,7 +7,6 @@ import dev.runbook.LocalBinaries;
 import dev.runbook.LocalPorts;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.etcd.backup.BackupSide;
-import dev.runbook.etcd.backup.catalog.BackupSides;
 import dev.runbook.etcd.cluster.client.JetcdMemberDialer;
 import dev.runbook.etcd.cluster.client.MemberDialer;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
@@ -84,7 +83,7 @@ class DirectMemberSelectorTest {
     private BackupEndpointSelector.SelectedMember choose(EtcdConnectionConfig... endpoints)
             throws NoSuitableMemberException {
         return selector.orElseThrow()
-                .selectMembersForBackup(List.of(endpoints), new BackupSides(List.of(), List.of()))
+                .selectMembersForBackup(List.of(endpoints), new EmptyStore())
                 .getFirst();
     }
 
@@ -157,8 +156,7 @@ class DirectMemberSelectorTest {
                             "/key",
                             "value"));
         }
-        var selected = selector.orElseThrow()
-                .selectMembersForBackup(List.of(one, other), new BackupSides(List.of(), List.of()));
+        var selected = selector.orElseThrow().selectMembersForBackup(List.of(one, other), new EmptyStore());
         assertThat(selected)
                 .extracting(BackupEndpointSelector.SelectedMember::access)
                 .containsExactly(one, other);
@@ -166,7 +164,7 @@ class DirectMemberSelectorTest {
         var closed = endpointForPort(LocalPorts.freePort());
         assertThat(choose(closed, one).warnings()).singleElement().asString().contains("Connection refused");
         assertThatThrownBy(() -> createSelector("server-only")
-                        .selectMembersForBackup(List.of(one), new BackupSides(List.of(), List.of()))
+                        .selectMembersForBackup(List.of(one), new EmptyStore())
                         .getFirst())
                 .isInstanceOfSatisfying(
                         NoSuitableMemberException.class,

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.runbook.api.action.ProbeResult;
-import dev.runbook.etcd.backup.catalog.BackupSides;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient;
 import dev.runbook.etcd.cluster.client.MemberDialer;
 import dev.runbook.etcd.cluster.client.MemberTunnel;
@@ -199,7 +198,7 @@ class HashComparisonTest {
                             }
                         },
                         Optional.empty())
-                .selectMembersForBackup(ENDPOINTS, new BackupSides(List.of(), List.of()))
+                .selectMembersForBackup(ENDPOINTS, new EmptyStore())
                 .getFirst();
     }
 }

@@ -45,7 +45,7 @@ public final class RemoteWal implements MemberLog.Reader {
     }
 
     /** Creates a reader that downloads only what the local copy of a segment lacks. {@code copies} locates a copy by the segment's name. */
-    RemoteWal(Node node, String directory, Function<String, Optional<Path>> copies) {
+    public RemoteWal(Node node, String directory, Function<String, Optional<Path>> copies) {
         this.copies = copies;
         this.node = node;
         this.host = new CachingHostQueryClient(node);
@@ -86,7 +86,7 @@ public final class RemoteWal implements MemberLog.Reader {
     }
 
     /** Reads from the segment with an index, and includes the given number of earlier segments. */
-    WriteAheadLog readFrom(long index, int earlierSegments) throws IOException {
+    public WriteAheadLog readFrom(long index, int earlierSegments) throws IOException {
         try {
             var names = listSegments();
             long older = names.stream()
@@ -144,7 +144,7 @@ public final class RemoteWal implements MemberLog.Reader {
     }
 
     /** Returns whether a read has failed, so that the log may have more entries than are known. */
-    boolean hasFailedRead() {
+    public boolean hasFailedRead() {
         return hasFailedRead;
     }
 

@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Brings the local copy of a WAL segment up to date. etcd only appends to a segment, within preallocated zeros. */
-record SegmentDownload(RemoteShellNode node, String path, long size) {
+public record SegmentDownload(RemoteShellNode node, String path, long size) {
     /** More bytes than a request can hold, so that a chunk of zeros must be preallocated space. */
     private static final int CHUNK_BYTES = 4 << 20;
 
@@ -102,7 +102,7 @@ record SegmentDownload(RemoteShellNode node, String path, long size) {
     }
 
     /** Returns the part of a segment that can no longer change. */
-    static MemorySegment trimZeros(MemorySegment bytes) {
+    public static MemorySegment trimZeros(MemorySegment bytes) {
         var zeros = MemorySegment.ofArray(new byte[4096]);
         long end = bytes.byteSize();
         while (end >= zeros.byteSize()

@@ -1,14 +1,14 @@
 package dev.runbook.etcd.doctor.diagnosis;
 
 import dev.runbook.api.model.Severity;
-import dev.runbook.etcd.cluster.archive.ArchiveLoss;
-import dev.runbook.etcd.cluster.archive.ArchiverStatus;
-import dev.runbook.etcd.cluster.archive.ClusterArchive;
-import dev.runbook.etcd.cluster.archive.RecoverableWindow;
-import dev.runbook.etcd.cluster.archive.Timeline;
 import dev.runbook.etcd.cluster.datadir.RecoverySource;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.doctor.evidence.ArchiveEvidence;
+import dev.runbook.etcd.history.archive.ArchiveLoss;
+import dev.runbook.etcd.history.archive.ArchiverStatus;
+import dev.runbook.etcd.history.archive.ClusterArchive;
+import dev.runbook.etcd.history.archive.RecoverableWindow;
+import dev.runbook.etcd.history.archive.Timeline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package dev.runbook.etcd.doctor.evidence;
 
 import dev.runbook.engine.transport.NodeSet;
-import dev.runbook.etcd.cluster.archive.ArchiverStatus;
-import dev.runbook.etcd.cluster.archive.ClusterArchive;
-import dev.runbook.etcd.cluster.archive.RecoverableWindow;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
-import dev.runbook.etcd.cluster.wal.ArchiveReader;
+import dev.runbook.etcd.history.archive.ArchiverStatus;
+import dev.runbook.etcd.history.archive.ClusterArchive;
+import dev.runbook.etcd.history.archive.RecoverableWindow;
+import dev.runbook.etcd.history.source.ArchiveReader;
 import java.util.List;
 
 /**

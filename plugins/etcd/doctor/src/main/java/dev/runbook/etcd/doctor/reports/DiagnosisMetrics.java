@@ -1,9 +1,9 @@
 package dev.runbook.etcd.doctor.reports;
 
-import dev.runbook.etcd.backup.metrics.BackupMetrics;
 import dev.runbook.etcd.doctor.diagnosis.Cause;
 import dev.runbook.etcd.doctor.diagnosis.Diagnosis;
 import dev.runbook.etcd.doctor.evidence.Evidence;
+import dev.runbook.etcd.history.metrics.BackupMetrics;
 import java.util.Map;
 import java.util.TreeMap;
 

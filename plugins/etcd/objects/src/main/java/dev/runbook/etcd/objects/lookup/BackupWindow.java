@@ -1,14 +1,14 @@
 package dev.runbook.etcd.objects.lookup;
 
-import dev.runbook.etcd.backup.catalog.BackupDownloadCache;
 import dev.runbook.etcd.backup.catalog.BackupException;
 import dev.runbook.etcd.cluster.snapshot.BackupResolver;
 import dev.runbook.etcd.cluster.snapshot.CachingSnapshotReader;
 import dev.runbook.etcd.cluster.snapshot.SnapshotReader;
-import dev.runbook.etcd.cluster.wal.ClusterLogs;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.history.ReplayWindow;
 import dev.runbook.etcd.core.history.UnreachablePointException;
+import dev.runbook.etcd.history.source.ClusterLogs;
+import dev.runbook.etcd.history.store.BackupDownloadCache;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,11 +1,6 @@
 package dev.runbook.etcd.objects.lookup;
 
 import dev.runbook.api.model.Sha256;
-import dev.runbook.etcd.cluster.archive.ArchivedFile;
-import dev.runbook.etcd.cluster.archive.ClusterArchive;
-import dev.runbook.etcd.cluster.archive.Timeline;
-import dev.runbook.etcd.cluster.wal.HistoryCache;
-import dev.runbook.etcd.cluster.wal.LiveHistory;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.history.ChangeFile;
 import dev.runbook.etcd.core.history.ChangeHistory;
@@ -16,6 +11,11 @@ import dev.runbook.etcd.core.history.RecoveryTarget;
 import dev.runbook.etcd.core.history.ReplayWindow;
 import dev.runbook.etcd.core.history.SelectedChanges;
 import dev.runbook.etcd.core.snapshot.KeyspaceView;
+import dev.runbook.etcd.history.archive.ArchivedFile;
+import dev.runbook.etcd.history.archive.ClusterArchive;
+import dev.runbook.etcd.history.archive.Timeline;
+import dev.runbook.etcd.history.source.HistoryCache;
+import dev.runbook.etcd.history.source.LiveHistory;
 import dev.runbook.etcd.objects.history.ChangeGroup;
 import dev.runbook.etcd.objects.history.ObjectChange;
 import dev.runbook.etcd.objects.search.SnapshotHistory;

@@ -1,10 +1,6 @@
 package dev.runbook.etcd.objects.lookup;
 
 import dev.runbook.api.model.Sha256;
-import dev.runbook.etcd.cluster.archive.ArchivedFile;
-import dev.runbook.etcd.cluster.archive.ClusterArchive;
-import dev.runbook.etcd.cluster.archive.Timeline;
-import dev.runbook.etcd.cluster.wal.HistoryCache;
 import dev.runbook.etcd.core.bbolt.BboltFile;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.history.LoggedChange;
@@ -18,6 +14,10 @@ import dev.runbook.etcd.core.snapshot.SnapshotFile;
 import dev.runbook.etcd.core.snapshot.SnapshotFile.SnapshotContents;
 import dev.runbook.etcd.core.wal.WalRequest;
 import dev.runbook.etcd.core.wal.WriteAheadLog;
+import dev.runbook.etcd.history.archive.ArchivedFile;
+import dev.runbook.etcd.history.archive.ClusterArchive;
+import dev.runbook.etcd.history.archive.Timeline;
+import dev.runbook.etcd.history.source.HistoryCache;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

@@ -1,9 +1,7 @@
 package dev.runbook.etcd.objects.search;
 
 import dev.runbook.etcd.backup.catalog.Backup;
-import dev.runbook.etcd.backup.catalog.BackupAccess;
 import dev.runbook.etcd.backup.catalog.BackupException;
-import dev.runbook.etcd.backup.catalog.BackupFinder;
 import dev.runbook.etcd.backup.catalog.BackupLocation;
 import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
@@ -12,6 +10,8 @@ import dev.runbook.etcd.core.encryption.EncryptionConfiguration.DecryptionExcept
 import dev.runbook.etcd.core.snapshot.KeyspaceView;
 import dev.runbook.etcd.core.snapshot.SnapshotFile;
 import dev.runbook.etcd.core.store.MvccKeyValue;
+import dev.runbook.etcd.history.store.BackupAccess;
+import dev.runbook.etcd.history.store.BackupFinder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,9 +1,0 @@
-/**
- * Renders the backup status in the Prometheus text format.
- *
- * <p>This package writes no files.
- */
-@NullMarked
-package dev.runbook.etcd.backup.metrics;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,21 @@
+package dev.runbook.etcd.history.select;
+
+import dev.runbook.etcd.backup.BackupName;
+import dev.runbook.etcd.backup.catalog.IntegrityStatus;
+
+/**
+ * The properties of a backup that retention decisions are based on.
+ *
+ * @param size the total size of the backup's objects in bytes
+ * @param isCurrent false if the cluster had split, and the backup is not known to be of the current side
+ */
+public record StoredBackup(BackupName name, long size, IntegrityStatus condition, boolean isCurrent) {
+
+    boolean isComplete() {
+        return condition != IntegrityStatus.INCOMPLETE;
+    }
+
+    boolean isCompleteWithoutFailedCheck() {
+        return condition == IntegrityStatus.COMPLETE || condition == IntegrityStatus.VERIFIED;
+    }
+}

@@ -1,0 +1,195 @@
+package dev.runbook.etcd.history.shipping;
+
+import dev.runbook.api.action.Action;
+import dev.runbook.api.action.HostQuery;
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.model.HostQueryResult;
+import dev.runbook.engine.controller.planning.PlanResult;
+import dev.runbook.engine.runtime.plan.PlannedStep;
+import dev.runbook.engine.transport.Node;
+import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.engine.transport.SudoLogException;
+import dev.runbook.etcd.backup.actions.BackUpFiles;
+import dev.runbook.etcd.backup.catalog.BackupException;
+import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.facts.gather.ClusterFactCollector;
+import dev.runbook.etcd.cluster.lineage.ClusterRecord;
+import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
+import dev.runbook.etcd.cluster.model.KubeadmFiles;
+import dev.runbook.etcd.core.identity.Member;
+import dev.runbook.etcd.core.wal.WriteAheadLog;
+import dev.runbook.etcd.history.archive.ClusterArchive;
+import dev.runbook.etcd.history.source.ArchiveReader;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The cluster on the hosts of an inventory. */
+public final class InventoryCluster implements ShippedCluster {
+    private static final Duration DEADLINE = Duration.ofSeconds(30);
+
+    /** Plans the runbook that takes a backup. */
+    @FunctionalInterface
+    public interface BackupPlanner {
+        /** Returns a plan that the caller closes, or throws with the reason why there is none. */
+        PlanResult.PreparedPlan plan() throws IOException;
+    }
+
+    private final NodeSet fleet;
+    private final Map<String, List<String>> groups;
+    private final BackupPlanner planner;
+    private final ShippingTarget target;
+    private final Clock clock;
+    private volatile ClusterFacts facts;
+    private volatile Map<String, Optional<List<String>>> watched = Map.of();
+
+    public InventoryCluster(
+            NodeSet fleet,
+            Map<String, List<String>> groups,
+            BackupPlanner planner,
+            ShippingTarget target,
+            Clock clock) {
+        this.fleet = fleet;
+        this.groups = groups;
+        this.planner = planner;
+        this.target = target;
+        this.clock = clock;
+        facts = new ClusterFacts(new LinkedHashMap<>(), groups);
+    }
+
+    @Override
+    public synchronized Examination examine() throws BackupException {
+        // The files are read first, so that a change during the examination causes another one.
+        watched = readWatchedFiles();
+        var reachable = fleet.select(
+                host -> watched.getOrDefault(host, Optional.empty()).isPresent());
+        requireNoSudoLog(reachable);
+        facts = ClusterFactCollector.collectFacts(reachable, groups, clock).facts();
+        var members = new HashMap<String, Member>();
+        var keys = new HashSet<String>();
+        for (var host : facts.hosts().values()) {
+            var node = fleet.node(host.host());
+            host.member()
+                    .ifPresent(member -> members.put(host.host(), new Member(node, member.access(), member.walPath())));
+            readChecksums(host.host(), listKeyFiles(host.host())).ifPresent(keys::addAll);
+        }
+        return new Examination(facts.findCurrent(), members, keys);
+    }
+
+    /** Throws if sudo would record the log on every member's host. Those members would only seem to be down. */
+    private void requireNoSudoLog(NodeSet reachable) throws BackupException {
+        var hosts = groups.getOrDefault("etcd", List.copyOf(fleet.nodes().keySet()));
+        int refusals = 0;
+        for (var host : hosts) {
+            try {
+                if (reachable.nodes().containsKey(host)) {
+                    reachable.node(host).checkSudoLogBeforeReading("etcd's log");
+                }
+            } catch (NodeUnreachableException e) {
+                if (e instanceof SudoLogException && ++refusals == hosts.size()) {
+                    throw new BackupException(e.formatMessageWithHost(host), e.advice());
+                }
+            }
+        }
+    }
+
+    @Override
+    public boolean hasChanged() {
+        return !readWatchedFiles().equals(watched);
+    }
+
+    /** The manifest of the API server shows when encryption is turned on. */
+    private Map<String, Optional<List<String>>> readWatchedFiles() {
+        return NodeSet.runInParallel(fleet.nodes().keySet(), host -> {
+            var paths = listKeyFiles(host);
+            paths.addAll(List.of(ClusterRecord.PATH, KubeadmFiles.API_SERVER));
+            return readChecksums(host, paths);
+        });
+    }
+
+    private List<String> listKeyFiles(String name) {
+        var paths = new ArrayList<>(KubeadmFiles.CA_FILES);
+        var host = facts.hosts().get(name);
+        if (host != null) {
+            host.encryption().ifPresent(file -> paths.add(file.path()));
+            host.member()
+                    .flatMap(member -> member.access().tls())
+                    .flatMap(EtcdConnectionConfig.TlsFiles::caFile)
+                    .ifPresent(paths::add);
+        }
+        return paths;
+    }
+
+    /** Returns the checksums of the files that exist, or empty if the host is unreachable. */
+    private Optional<List<String>> readChecksums(String host, List<String> paths) {
+        var queries =
+                paths.stream().<HostQuery>map(HostQuery.FileChecksumQuery::new).toList();
+        var checksums = new ArrayList<String>();
+        try {
+            for (var result : fleet.node(host).query(queries, DEADLINE)) {
+                if (result instanceof HostQueryResult.TextResult(var checksum)) {
+                    checksums.add(checksum.strip());
+                }
+            }
+            return Optional.of(checksums);
+        } catch (NodeUnreachableException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** The lock of a controller that has gone does not count, because it may stay for days. */
+    @Override
+    public Optional<String> findActiveRun() {
+        return NodeSet.runInParallel(facts.hosts().keySet(), this::findActiveRunOn).values().stream()
+                .flatMap(Optional::stream)
+                .findFirst();
+    }
+
+    private Optional<String> findActiveRunOn(String host) {
+        try {
+            var run = fleet.node(host).readJournal(Node.NO_RUN).holder().map(holder -> holder.run());
+            return run.isPresent() && fleet.node(host).readJournal(run.get()).connected() ? run : Optional.empty();
+        } catch (NodeUnreachableException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Executes the plan outside a run, because a lock would keep an operator from starting a recovery. */
+    @Override
+    public void backUp() throws IOException {
+        try (var prepared = planner.plan()) {
+            var steps = prepared.plan().steps();
+            if (steps.stream().flatMap(PlannedStep::streamForwardActions).anyMatch(Action::changesHostState)) {
+                throw new IOException("the runbook of the backup would change a host, which needs a lock");
+            }
+            var earlier = target.listHostFiles(clock.instant());
+            for (var step : steps) {
+                for (var host : step.actionsByHost().entrySet()) {
+                    for (var action : host.getValue()) {
+                        var failure = prepared.fleet()
+                                .node(host.getKey())
+                                .executeReadOnlyActionWithoutLock(
+                                        action instanceof BackUpFiles files ? files.withFilesOf(earlier) : action)
+                                .findFailure();
+                        if (failure.isPresent()) {
+                            throw new IOException(
+                                    host.getKey() + ": " + failure.get().summary());
+                        }
+                    }
+                }
+            }
+        }
+    }
+
+    @Override
+    public List<WriteAheadLog> readArchive(long clusterId, long index) {
+        return new ArchiveReader(ClusterArchive.list(fleet, facts)).readCommittedEntries(clusterId, index);
+    }
+}

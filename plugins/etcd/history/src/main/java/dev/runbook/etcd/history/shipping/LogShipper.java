@@ -1,0 +1,518 @@
+package dev.runbook.etcd.history.shipping;
+
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.engine.formats.text.OutputStyle;
+import dev.runbook.engine.runtime.text.ControlCharacterEscaper;
+import dev.runbook.etcd.backup.BackupManifest;
+import dev.runbook.etcd.backup.BackupName;
+import dev.runbook.etcd.backup.BackupSide;
+import dev.runbook.etcd.backup.LossReport;
+import dev.runbook.etcd.backup.catalog.Backup;
+import dev.runbook.etcd.backup.catalog.BackupException;
+import dev.runbook.etcd.backup.store.BackupStoreException;
+import dev.runbook.etcd.cluster.client.MemberUnreachableException;
+import dev.runbook.etcd.cluster.lineage.ClusterSide;
+import dev.runbook.etcd.cluster.lineage.CurrentCluster;
+import dev.runbook.etcd.core.history.LogClock;
+import dev.runbook.etcd.core.wal.LogGapException;
+import dev.runbook.etcd.history.shipping.ShippedCluster.Examination;
+import dev.runbook.etcd.history.store.ClusterBackupCatalog;
+import dev.runbook.etcd.history.store.LogPiece;
+import dev.runbook.etcd.history.store.StoredLog;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies the committed entries of a cluster's log to a store, one round at a time. The store is the only state. After
+ * any failure or pause, the shipper continues the last piece in the store, whoever has written that piece. Several
+ * shippers therefore need no election, and cannot extend one history in two directions.
+ *
+ * <p>A round lists nothing. The slow work runs on another thread, so that it delays no round: the hourly piece, the
+ * check of the store, and the backups that do not begin a history. Only one thread may call the methods.
+ */
+public final class LogShipper implements AutoCloseable {
+    public static final Duration ROUND_INTERVAL = Duration.ofSeconds(5);
+
+    private static final Duration WATCH_INTERVAL = Duration.ofSeconds(15);
+    private static final Duration MERGE_INTERVAL = Duration.ofHours(1);
+
+    /** After a longer pause, the cluster may have been replaced, and another shipper may have gone further. */
+    private static final Duration MAX_PAUSE = Duration.ofSeconds(45);
+
+    /** The pause doubles while backups do not help, so that a persistent fault cannot fill the store. */
+    private static final Duration MIN_BACKUP_PAUSE = Duration.ofSeconds(10);
+
+    private static final Duration MAX_BACKUP_PAUSE = Duration.ofHours(1);
+
+    private final ShippedCluster cluster;
+    private final ShippingTarget target;
+    private final Clock clock;
+    private final Executor background;
+    private final Consumer<String> notes;
+
+    private @Nullable MemberSession session;
+    private Instant lastRound = Instant.EPOCH;
+    private Instant lastWatch = Instant.EPOCH;
+    private Instant lastMerge = Instant.EPOCH;
+    private String failedHost = "";
+    private CompletableFuture<Void> maintenance = CompletableFuture.completedFuture(null);
+
+    private volatile String lastNote = "";
+    private volatile boolean isCheckDue;
+
+    /** The session that the background thread has found to be reading the wrong cluster or extending the wrong history. */
+    private volatile @Nullable MemberSession outdated;
+
+    private volatile Set<String> backedUpKeys = Set.of();
+    private volatile Instant lastBackup = Instant.EPOCH;
+    private volatile Duration backupPause = Duration.ZERO;
+
+    /**
+     * Creates a shipper.
+     *
+     * @param background runs one task at a time, in order
+     * @param notes receives a line for each change of the state, from either thread
+     */
+    public LogShipper(
+            ShippedCluster cluster, ShippingTarget target, Clock clock, Executor background, Consumer<String> notes) {
+        this.cluster = cluster;
+        this.target = target;
+        this.clock = clock;
+        this.background = background;
+        this.notes = notes;
+    }
+
+    /**
+     * Ships the writes that were acknowledged before this call. Returns false after a failure, which the notes describe.
+     *
+     * @throws BackupException if the settings do not fit the store, so that no later round can succeed
+     * @throws DataLossException if a backup of the cluster shows that it has lost data, or that it was replaced
+     */
+    public boolean runRound() throws BackupException, DataLossException {
+        if (maintenance.isDone()) {
+            // This passes on an internal error of the background thread.
+            maintenance.join();
+        }
+        var current = session;
+        try {
+            if (current != null && !current.equals(outdated) && !hasPassed(lastRound, MAX_PAUSE)) {
+                current.shipRound(/* isFirst= */ false);
+            } else {
+                endSession();
+                current = connect();
+                session = current;
+                requireNoLoss(readStore(), current.appender().published().history());
+                lastMerge = clock.instant();
+                isCheckDue = true;
+                note("Shipping the log of " + current.host() + " to "
+                        + target.store().url() + " from revision "
+                        + current.appender().published().revision() + ".");
+            }
+            lastRound = clock.instant();
+            startMaintenance(current);
+            return true;
+        } catch (BackupException | DataLossException e) {
+            throw e;
+        } catch (IOException | NodeUnreachableException | MemberUnreachableException e) {
+            failedHost = session == null || e instanceof BackupStoreException ? failedHost : session.host();
+            endSession();
+            note("warning: nothing is being shipped: " + describe(e) + ". Trying again.");
+            return false;
+        }
+    }
+
+    /** A clock that has been set back counts too. */
+    private boolean hasPassed(Instant since, Duration time) {
+        return Duration.between(since, clock.instant()).abs().compareTo(time) >= 0;
+    }
+
+    private MemberSession connect() throws IOException {
+        var found = cluster.examine();
+        if (found.answer().listServing().isEmpty()) {
+            throw new IOException("no reachable member has a leader");
+        }
+        var log = readStore();
+        var answer = addRecords(found.answer(), log);
+        if (answer.current().isPresent()) {
+            requireNoSuccessor(log, answer.current().get().clusterId());
+        }
+        var last = log.findLastPiece().filter(piece -> piece.end().fingerprint() != 0);
+        var reason = "the store has no log";
+        if (last.isPresent()) {
+            var end = LogAppender.End.of(last.get());
+            try {
+                return resume(found, listSources(answer, end.history().clusterId()), end);
+            } catch (LogGapException e) {
+                if (e instanceof LogGapException.DivergedException) {
+                    log.recordDivergence(target.store(), end.history());
+                }
+                reason = "the shipped log cannot be continued (" + e.getMessage() + ")";
+            }
+        }
+        var side = answer.current().filter(ClusterSide::hasLeader).orElse(null);
+        if (side == null) {
+            throw new IOException(answer.describe() + (answer.isUnknown() ? "" : ", but it has no reachable leader")
+                    + ". Run " + SuggestedCommand.of("doctor").withInventory().inBackticks());
+        }
+        var base = takeBase(reason, found, log, side);
+        requireNoSuccessor(readStore(), side.clusterId());
+        var taken = base.name().taken();
+        return openSession(
+                found,
+                listSources(answer, side.clusterId()),
+                new LogAppender.End(
+                        new LogPiece.History(taken, side.clusterId()),
+                        new LogPiece.Position(StoredLog.findIndex(base).orElseThrow(), 0),
+                        base.revision(),
+                        taken));
+    }
+
+    /** Takes the backup that begins a history. Its snapshot is enough, because the check of the store retries the host files. */
+    private Backup takeBase(String reason, Examination found, StoredLog log, ClusterSide side) throws IOException {
+        var earlier = log.backups().stream().map(Backup::name).toList();
+        var previousAttempt = lastBackup;
+        IOException failure = null;
+        try {
+            backUp(reason, found);
+        } catch (IOException e) {
+            if (lastBackup.equals(previousAttempt)) {
+                throw e;
+            }
+            failure = e;
+        }
+        var base = readStore().backups().stream()
+                .filter(backup -> !earlier.contains(backup.name()) && isBackupOf(backup, side))
+                .findFirst();
+        if (failure == null) {
+            return base.orElseThrow(() -> new IOException("the store has no new backup of " + side.describe()));
+        }
+        if (base.isPresent()) {
+            note("warning: the backup is incomplete: " + describe(failure) + ".");
+            return base.get();
+        }
+        // Until the store has a log, it has no metric either, so nobody would notice the retries.
+        throw log.isEmpty()
+                ? new BackupException(
+                        "cannot take the first backup: " + failure.getMessage(),
+                        "fix the cause, and start this command again")
+                : failure;
+    }
+
+    /** Two sides can have one cluster ID, and a backup saves both. */
+    private static boolean isBackupOf(Backup backup, ClusterSide side) {
+        return StoredLog.findIndex(backup).isPresent()
+                && backup.findSnapshotContent()
+                        .filter(snapshot -> snapshot.clusterId().equals(side.clusterId()))
+                        .flatMap(BackupManifest.Snapshot::side)
+                        .filter(saved -> saved.standing() == BackupSide.Standing.CURRENT)
+                        .isPresent();
+    }
+
+    private StoredLog readStore() throws IOException {
+        var log = StoredLog.read(target.store(), Optional.empty(), clock.instant());
+        target.requireSameProtection(log.backups());
+        return log;
+    }
+
+    /** The host with the record of a restore may be down, while the members that the restore has excluded are running. */
+    private static CurrentCluster addRecords(CurrentCluster answer, StoredLog log) {
+        var records = answer.lineage().with(answer.selectRecords(log.sides().listLineages()));
+        return answer.lacksMember()
+                ? CurrentCluster.decide(answer.listMembers(), records.records(), Optional.empty())
+                : answer;
+    }
+
+    /** Returns the hosts to read from, followers first. While no side is known to be current, any may continue its log. */
+    private List<String> listSources(CurrentCluster answer, String clusterId) {
+        var followers = new ArrayList<String>();
+        var others = new ArrayList<String>();
+        for (var member : answer.listMembers()) {
+            if (member.clusterId().equals(clusterId)
+                    && member.leaderId().isPresent()
+                    && !answer.isObsolete(member.name())) {
+                boolean isLeader = member.leaderId().get().equals(member.memberId());
+                (isLeader || member.name().equals(failedHost) ? others : followers).add(member.name());
+            }
+        }
+        if (others.remove(failedHost)) {
+            others.add(failedHost);
+        }
+        followers.addAll(others);
+        return followers;
+    }
+
+    /** Continues a history from a member's log, or else first from the hosts' archive. */
+    private MemberSession resume(Examination found, List<String> hosts, LogAppender.End shipped) throws IOException {
+        try {
+            return openSession(found, hosts, shipped);
+        } catch (LogGapException gap) {
+            var end = shipped;
+            while (!hosts.isEmpty()) {
+                var next = shipFromArchive(end);
+                if (next.isEmpty()) {
+                    break;
+                }
+                end = next.get();
+            }
+            if (end.equals(shipped)) {
+                throw gap;
+            }
+            return openSession(found, hosts, end);
+        }
+    }
+
+    private Optional<LogAppender.End> shipFromArchive(LogAppender.End end) throws IOException {
+        long clusterId = Long.parseUnsignedLong(end.history().clusterId(), 16);
+        long first = end.position().index();
+        for (var log : cluster.readArchive(clusterId, first)) {
+            var entries = log.lastSpan();
+            if (entries.firstIndex() > first
+                    || entries.lastIndex() <= first
+                    || !LogPiece.Position.of(entries.getRaftEntry(first)).equals(end.position())) {
+                continue;
+            }
+            try (var appender = new LogAppender(target, end)) {
+                for (long index = first; index <= entries.lastIndex(); index++) {
+                    appender.append(entries.getRaftEntry(index));
+                }
+                appender.publish(end.revision(), end.time(), List.of());
+                return Optional.of(appender.published());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Ships a first round from the first host that continues the history. Throws {@link LogGapException} if none does. */
+    private MemberSession openSession(Examination found, List<String> hosts, LogAppender.End end) throws IOException {
+        var failures = new ArrayList<String>();
+        boolean hasGap = hosts.isEmpty();
+        boolean hasDiverged = false;
+        for (var host : hosts) {
+            MemberSession opened = null;
+            try {
+                opened = new MemberSession(
+                        target, Objects.requireNonNull(found.members().get(host)), end, clock);
+                opened.shipRound(/* isFirst= */ true);
+                return opened;
+            } catch (IOException | NodeUnreachableException | MemberUnreachableException e) {
+                if (opened != null) {
+                    opened.close();
+                }
+                if (e instanceof BackupStoreException store) {
+                    throw store;
+                }
+                hasGap |= e instanceof LogGapException;
+                hasDiverged |= e instanceof LogGapException.DivergedException;
+                failures.add(host + ": " + e.getMessage());
+            }
+        }
+        var message = hosts.isEmpty()
+                ? "no member of cluster " + end.history().clusterId() + " is current and has a leader"
+                : String.join("; ", failures);
+        if (hasDiverged) {
+            throw new LogGapException.DivergedException(message);
+        }
+        throw hasGap ? new LogGapException(message) : new IOException(message);
+    }
+
+    /** Returns the open loss of the newest backup of a cluster. */
+    private Optional<LossReport> findLoss(StoredLog log, String clusterId) {
+        var catalog = new ClusterBackupCatalog("", log.backups(), List.of());
+        return log.backups().stream()
+                .filter(backup -> StoredLog.getClusterId(backup).equals(clusterId))
+                .findFirst()
+                .flatMap(backup -> catalog.describeLoss(backup, target.store().urlWithOptions()));
+    }
+
+    /** Throws for a replaced site, whose new history would interrupt the shipper of its successor. */
+    private void requireNoSuccessor(StoredLog log, String clusterId) throws DataLossException {
+        var loss = findLoss(log, clusterId).filter(found -> found.successor().isPresent());
+        if (loss.isPresent()) {
+            throw new DataLossException(loss.get());
+        }
+    }
+
+    /**
+     * Throws if a history began after an open loss. The first round has been shipped by then, so a restarted shipper
+     * continues that history, and does not fill the store with backups.
+     */
+    private void requireNoLoss(StoredLog log, LogPiece.History history) throws DataLossException {
+        var loss = findLoss(log, history.clusterId())
+                .filter(found -> found.earlier().stream()
+                        .flatMap(name -> BackupName.parse(name).stream())
+                        .anyMatch(name -> name.taken().isBefore(history.start())));
+        if (loss.isPresent()) {
+            throw new DataLossException(loss.get());
+        }
+    }
+
+    private synchronized void backUp(String reason, Examination found) throws IOException {
+        var run = cluster.findActiveRun();
+        if (run.isPresent() || !hasPassed(lastBackup, backupPause)) {
+            throw new IOException("a backup is needed because " + reason + ", and waits "
+                    + run.map(id -> "for run " + id).orElse("until " + LogClock.format(lastBackup.plus(backupPause))));
+        }
+        note("Taking a backup, because " + reason + ".");
+        try {
+            cluster.backUp();
+            backedUpKeys = found.keyChecksums();
+        } finally {
+            lastBackup = clock.instant();
+            backupPause = Duration.ofSeconds(Math.clamp(
+                    2 * backupPause.toSeconds(), MIN_BACKUP_PAUSE.toSeconds(), MAX_BACKUP_PAUSE.toSeconds()));
+        }
+    }
+
+    private void startMaintenance(MemberSession current) {
+        if (hasPassed(lastMerge, MERGE_INTERVAL)) {
+            lastMerge = clock.instant();
+            runInBackground(current.appender().takeMergedPiece());
+            runInBackground(() -> isCheckDue = true);
+        }
+        if (maintenance.isDone() && hasPassed(lastWatch, WATCH_INTERVAL)) {
+            lastWatch = clock.instant();
+            var end = current.appender().published();
+            runInBackground(() -> {
+                if ((isCheckDue
+                                && hasPassed(lastBackup, backupPause)
+                                && cluster.findActiveRun().isEmpty())
+                        || cluster.hasChanged()) {
+                    isCheckDue = true;
+                    check(current, end);
+                    isCheckDue = false;
+                }
+            });
+        }
+    }
+
+    private void runInBackground(LogAppender.Upload task) {
+        maintenance = maintenance.thenRunAsync(
+                () -> {
+                    try {
+                        task.run();
+                    } catch (IOException e) {
+                        note("warning: " + describe(e) + ".");
+                    }
+                },
+                background);
+    }
+
+    /** Checks that the right cluster is being shipped, and that the store can restore what has been shipped. */
+    private void check(MemberSession current, LogAppender.End end) throws IOException {
+        var found = cluster.examine();
+        StoredLog log;
+        try {
+            log = readStore();
+        } catch (BackupException unprotected) {
+            // The next round reports this, and ends the command.
+            outdated = current;
+            return;
+        }
+        if (addRecords(found.answer(), log).isObsolete(current.host())
+                || findLoss(log, end.history().clusterId())
+                        .flatMap(LossReport::successor)
+                        .isPresent()
+                || log.findLastPiece()
+                        .filter(last -> last.history().equals(end.history()))
+                        .isEmpty()) {
+            outdated = current;
+            return;
+        }
+        log.checkNewestPieces(target.store(), StoredLog.CHECKED_BYTES);
+        log.describeFailures().forEach(failure -> note("warning: " + failure + "."));
+        var reason = findReasonForBackup(log, end);
+        boolean lacksKey = lacksKey(log, found.keyChecksums());
+        if (reason.isEmpty() && !lacksKey) {
+            backupPause = Duration.ZERO;
+            return;
+        }
+        try {
+            backUp(reason.orElse("the newest backup lacks a CA or an encryption key of the hosts"), found);
+            requireNoSuccessor(readStore(), end.history().clusterId());
+        } catch (DataLossException replaced) {
+            // The next round reports this, and ends the command.
+            outdated = current;
+        } catch (IOException e) {
+            // Shipping continues, so the pieces alone would keep the alert quiet.
+            if (lacksKey) {
+                log.recordMissingKeys(target.store(), clock.instant());
+            }
+            throw e;
+        }
+    }
+
+    private Optional<String> findReasonForBackup(StoredLog log, LogAppender.End end) {
+        var base = log.findNewestBase().orElse(null);
+        if (base == null || !StoredLog.getClusterId(base).equals(end.history().clusterId()) || base.hasFailedCheck()) {
+            return Optional.of("the newest backup is not a usable backup of this cluster");
+        }
+        long reach = log.findPeriod(base)
+                .map(StoredLog.Period::lastIndex)
+                .orElse(StoredLog.findIndex(base).orElseThrow());
+        if (log.findGap().isPresent() || reach < end.position().index()) {
+            return log.findGap().or(() -> Optional.of("the newest pieces of the log are missing"));
+        }
+        return Optional.empty();
+    }
+
+    private boolean lacksKey(StoredLog log, Set<String> keys) {
+        var stored = new HashSet<String>();
+        for (var backup : log.backups()) {
+            if (stored.isEmpty() && backup.findProblem().isEmpty()) {
+                for (var part : backup.hostFileParts()) {
+                    if (part.parsedManifest().orElseThrow().content() instanceof BackupManifest.Files files) {
+                        stored.addAll(files.files().values());
+                    }
+                }
+            }
+        }
+        // A backup without encryption has no host files, and a backup lacks the file behind a link.
+        return !target.recipients().isEmpty()
+                && (log.findMissingKeys().isPresent()
+                        || (!stored.containsAll(keys) && (stored.isEmpty() || !backedUpKeys.containsAll(keys))));
+    }
+
+    private void endSession() {
+        var ended = session;
+        session = null;
+        if (ended != null) {
+            runInBackground(ended.appender().takeMergedPiece());
+            try {
+                ended.close();
+            } catch (IOException e) {
+                note("warning: " + describe(e) + ".");
+            }
+        }
+    }
+
+    private static String describe(Exception failure) {
+        return failure.getMessage() + (failure instanceof BackupStoreException store ? "; " + store.hint() : "");
+    }
+
+    /** Prints a line unless it repeats the previous one. */
+    private void note(String text) {
+        if (!text.equals(lastNote)) {
+            lastNote = text;
+            notes.accept(ControlCharacterEscaper.escapeLine(text, OutputStyle.PLAIN));
+        }
+    }
+
+    /** Stops reading from the member. The background thread may still upload the last hourly piece. */
+    @Override
+    public void close() {
+        endSession();
+    }
+}

@@ -1,0 +1,95 @@
+package dev.runbook.etcd.history.shipping;
+
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.etcd.cluster.client.EtcdMemberClient;
+import dev.runbook.etcd.cluster.client.MemberUnreachableException;
+import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
+import dev.runbook.etcd.cluster.wal.RemoteWalFollower;
+import dev.runbook.etcd.core.wal.LogGapException;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+
+/** Ships the log of one member, until anything fails. */
+final class MemberSession implements AutoCloseable {
+    private static final Duration HEARTBEAT_INTERVAL = Duration.ofMinutes(1);
+
+    /** A prefix without keys. */
+    private static final String UNUSED_PREFIX = "\0runbook";
+
+    private final String host;
+    private final Clock clock;
+    private final LogAppender appender;
+    private final RemoteWalFollower follower;
+    private final EtcdMemberClient client;
+    private final RecentWrites recentWrites = new RecentWrites();
+
+    MemberSession(ShippingTarget target, ShippedCluster.Member member, LogAppender.End end, Clock clock)
+            throws NodeUnreachableException, MemberUnreachableException {
+        this.clock = clock;
+        host = member.node().name();
+        appender = new LogAppender(target, end);
+        follower = new RemoteWalFollower(
+                member.node(),
+                member.walDirectory(),
+                Long.parseUnsignedLong(end.history().clusterId(), 16),
+                end.position().index());
+        client = EtcdMemberClient.open(member.node(), member.access());
+    }
+
+    String host() {
+        return host;
+    }
+
+    LogAppender appender() {
+        return appender;
+    }
+
+    /** Ships every write that was acknowledged before this call. */
+    void shipRound(boolean isFirst) throws IOException, NodeUnreachableException, MemberUnreachableException {
+        var time = clock.instant();
+        awaitAcknowledgedWrites(/* mayRetry= */ true);
+        var status = client.readStatus();
+        var published = appender.published();
+        if (!status.clusterId().equals(published.history().clusterId())) {
+            throw new LogGapException("the member belongs to another cluster");
+        }
+        if (status.raftAppliedIndex() < published.position().index()) {
+            throw new LogGapException.DivergedException("the member's log ends before the shipped entry "
+                    + published.position().index());
+        }
+        boolean hasLaterEntries = follower.readTo(status, entry -> {
+            appender.append(entry);
+            recentWrites.add(entry);
+        });
+        if (isFirst
+                || appender.hasNewEntries()
+                || Duration.between(published.time(), time).abs().compareTo(HEARTBEAT_INTERVAL) >= 0) {
+            // etcd raises its revision just before its applied index, so the revision may be that of the next entry.
+            boolean mayBeAhead = hasLaterEntries && appender.lastIndex() == status.raftAppliedIndex();
+            long revision = status.revision() - (mayBeAhead ? 1 : 0);
+            appender.publish(revision, time, recentWrites.sample(client, revision));
+        }
+    }
+
+    /** A linearizable read adds no entry. It fails on a member that lags, and on a leader that has been cut off. */
+    private void awaitAcknowledgedWrites(boolean mayRetry) throws MemberUnreachableException {
+        try {
+            client.visitValues(UNUSED_PREFIX, _ -> {});
+        } catch (MemberUnreachableException e) {
+            // etcd checks the permissions after it has waited. An election fails the reads that are in progress.
+            if (mayRetry && e.reason() == MemberUnreachableReason.OTHER) {
+                awaitAcknowledgedWrites(/* mayRetry= */ false);
+            } else if (e.reason() != MemberUnreachableReason.DENIED) {
+                throw e;
+            }
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (appender) {
+            client.close();
+        }
+    }
+}

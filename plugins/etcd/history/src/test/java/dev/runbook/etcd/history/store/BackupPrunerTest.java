@@ -1,0 +1,192 @@
+package dev.runbook.etcd.history.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.runbook.etcd.backup.BackupCheckResult;
+import dev.runbook.etcd.backup.BackupName;
+import dev.runbook.etcd.backup.catalog.Backup;
+import dev.runbook.etcd.backup.catalog.BackupLocation;
+import dev.runbook.etcd.backup.catalog.BackupVerifier;
+import dev.runbook.etcd.backup.store.BackupStore;
+import dev.runbook.etcd.backup.store.BackupStoreException;
+import dev.runbook.etcd.backup.store.ObjectUpload;
+import dev.runbook.etcd.backup.store.StoredObject;
+import dev.runbook.etcd.backup.store.directory.FileSystemBackupStore;
+import dev.runbook.etcd.history.select.RetentionInterval;
+import dev.runbook.etcd.history.select.RetentionPolicy;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that pruning never leaves a partially deleted backup that appears complete. */
+class BackupPrunerTest {
+    private static final Instant NOW = Instant.parse("2026-12-18T13:00:00Z");
+    private static final BackupName DRILLED = SampleBackups.name("2026-12-10T12:00:00Z");
+    private static final BackupName OLD = SampleBackups.name("2026-12-11T12:00:00Z");
+    private static final BackupName NEW = SampleBackups.name("2026-12-18T12:00:00Z");
+    private static final RetentionPolicy LAST_ONE =
+            new RetentionPolicy(Map.of(RetentionInterval.LAST, 1), Optional.empty(), Optional.empty());
+
+    @TempDir
+    private Path directory;
+
+    private FileSystemBackupStore store = new FileSystemBackupStore(Path.of("/"));
+    private SampleBackups samples;
+
+    @BeforeEach
+    void makeStore() throws Exception {
+        store = new FileSystemBackupStore(directory.resolve("prod"));
+        samples = new SampleBackups(store, directory);
+        samples.add(NEW);
+    }
+
+    @Test
+    void completesInterruptedPruningOnNextRun() throws Exception {
+        samples.add(OLD);
+        int objects = store.list(OLD.baseName()).size();
+        for (int done = 1; done < objects; done++) {
+            int[] allowedDeletes = {1};
+            var broken = new RefusingStore(
+                    store, BackupStoreException.FailureKind.UNREACHABLE, _ -> allowedDeletes[0]-- <= 0);
+            assertThatThrownBy(() -> prune(broken)).isInstanceOf(BackupStoreException.class);
+
+            assertThat(store.list(OLD.baseName())).hasSize(objects - done);
+            var backups = readCluster().backups();
+            assertThat(backups).extracting(Backup::name).containsExactly(NEW, OLD);
+            assertThat(backups.getLast().findProblem()).isPresent();
+        }
+        assertThat(prune(store)).isEmpty();
+        assertThat(store.list(OLD.baseName())).isEmpty();
+        assertThat(readCluster().findNewestCompleteBackup().map(Backup::name)).contains(NEW);
+    }
+
+    @Test
+    void keepsOldBackupThatIsBeingCopiedIntoStore() throws Exception {
+        var data = directory.resolve("prod").resolve(samples.putSnapshot(OLD).object());
+
+        Files.setLastModifiedTime(data, FileTime.from(NOW.minusSeconds(60)));
+        prune(store);
+        assertThat(data).exists();
+
+        Files.setLastModifiedTime(data, FileTime.from(NOW.minus(Duration.ofDays(2))));
+        prune(store);
+        assertThat(data).doesNotExist();
+    }
+
+    @Test
+    void leavesBackupIntactWhenStoreRefusesDeletion() throws Exception {
+        samples.add(OLD);
+        var locked = new RefusingStore(
+                store, BackupStoreException.FailureKind.RETAINED, name -> name.contains(OLD.baseName()));
+        assertThat(prune(locked)).containsExactly("refused " + OLD.baseName() + ".db.json");
+        assertThat(readCluster().backups().getLast().findProblem()).isEmpty();
+    }
+
+    /**
+     * The result of a restore drill must be kept after its backup is deleted, because drills may run monthly while
+     * backups are kept for one week.
+     */
+    @Test
+    void keepsLastRestoreDrillResultAfterBackupIsDeleted() throws Exception {
+        samples.add(DRILLED);
+        samples.add(OLD);
+        recordPassedCheck(DRILLED, BackupCheckResult.CheckLevel.DRILLED, NOW.minus(Duration.ofDays(5)));
+        recordPassedCheck(NEW, BackupCheckResult.CheckLevel.VERIFIED, NOW);
+
+        prune(store);
+        assertThat(readCluster().backups()).extracting(Backup::name).containsExactly(NEW);
+        assertThat(readCluster().findLastPassedCheck(BackupCheckResult.CheckLevel.DRILLED))
+                .isPresent();
+
+        recordPassedCheck(NEW, BackupCheckResult.CheckLevel.DRILLED, NOW.plusSeconds(1));
+        prune(store);
+        assertThat(readCluster().removed()).isEmpty();
+    }
+
+    private ClusterBackupCatalog readCluster() throws IOException {
+        return BackupCatalog.read(store, Optional.empty(), SampleBackups.NOW)
+                .clusters()
+                .getFirst();
+    }
+
+    private void recordPassedCheck(BackupName name, BackupCheckResult.CheckLevel kind, Instant at) throws IOException {
+        var backup = BackupFinder.findBackup(
+                        store,
+                        new BackupLocation.BackupSelector.BackupNameSelector(name, "db"),
+                        Optional.empty(),
+                        SampleBackups.NOW)
+                .backup();
+        BackupVerifier.saveCheckResult(
+                store,
+                backup,
+                new BackupCheckResult(
+                        1, name.baseName(), kind, at, true, "restored", Optional.empty(), Optional.empty()));
+    }
+
+    /** Prunes the backup store, and returns a message for each object that the store refused to delete. */
+    private static List<String> prune(BackupStore store) throws IOException {
+        var cluster = BackupCatalog.read(store, Optional.empty(), SampleBackups.NOW)
+                .clusters()
+                .getFirst();
+        var pruning = new BackupPruner(cluster);
+        var retained = new java.util.ArrayList<String>();
+        for (var decision : pruning.decideWhichBackupsToKeep(LAST_ONE, NOW)) {
+            if (!decision.kept()) {
+                retained.addAll(pruning.deleteBackup(store, decision.backup()));
+            }
+        }
+        for (var leftover : pruning.findBackupsWithObsoleteCheckResults()) {
+            retained.addAll(pruning.deleteBackup(store, leftover));
+        }
+        return retained;
+    }
+
+    /** A store that refuses to delete selected objects. */
+    private record RefusingStore(BackupStore store, BackupStoreException.FailureKind kind, Predicate<String> refuses)
+            implements BackupStore {
+        @Override
+        public String url() {
+            return store.url();
+        }
+
+        @Override
+        public List<StoredObject> list(String prefix) throws BackupStoreException {
+            return store.list(prefix);
+        }
+
+        @Override
+        public InputStream read(String name) throws BackupStoreException {
+            return store.read(name);
+        }
+
+        @Override
+        public ObjectUpload create(String name) throws BackupStoreException {
+            return store.create(name);
+        }
+
+        @Override
+        public void delete(String name) throws BackupStoreException {
+            if (refuses.test(name)) {
+                throw new BackupStoreException(kind, "refused " + name, "wait");
+            }
+            store.delete(name);
+        }
+
+        @Override
+        public void close() {
+            store.close();
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package dev.runbook.etcd.history.store;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.etcd.backup.BackupName;
+import dev.runbook.etcd.backup.StreamDigest;
+import dev.runbook.etcd.backup.store.StoredObject;
+import dev.runbook.etcd.backup.store.directory.FileSystemBackupStore;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LogCopierTest {
+    private static final BackupName NAME = SampleBackups.name("2026-12-18T12:00:00Z");
+
+    @TempDir
+    private Path directory;
+
+    private FileSystemBackupStore open(String name) throws IOException {
+        return new FileSystemBackupStore(Files.createDirectories(directory.resolve(name)));
+    }
+
+    private LogPiece add(long first, long last, boolean encrypted) throws IOException {
+        var content = (first + "-" + last).getBytes(UTF_8);
+        var digest = new StreamDigest();
+        digest.wrapStream(OutputStream.nullOutputStream()).write(content);
+        var piece = new LogPiece(
+                new LogPiece.History(NAME.taken(), "1"),
+                new LogPiece.Position(first - 1, 0),
+                new LogPiece.Position(last, 0),
+                last,
+                NAME.taken().plusSeconds(last),
+                content.length,
+                LogPiece.abbreviateHash(digest),
+                encrypted);
+        open("prod").put(piece.name(), (first + "-" + last + " signature").getBytes(UTF_8));
+        return piece;
+    }
+
+    private LogCopier createCopier() throws IOException {
+        var log = StoredLog.read(open("prod"), Optional.empty(), SampleBackups.NOW);
+        return new LogCopier(open("prod"), open("second"), log, Optional.empty());
+    }
+
+    @Test
+    void copiesMissingPiecesWithTheirSignaturesAndTheRecordOfMissingKeys() throws IOException {
+        var first = add(1, 2, true);
+        open("prod").put("log/missing-keys-5", new byte[0]);
+        assertThat(createCopier().hasUnencryptedPiece()).isFalse();
+        assertThat(createCopier().copy().pieces()).isOne();
+        add(3, 4, false);
+
+        assertThat(createCopier().hasUnencryptedPiece()).isTrue();
+        assertThat(createCopier().copy().pieces()).isOne();
+        assertThat(createCopier().hasUnencryptedPiece()).isFalse();
+        assertThat(open("second").list(""))
+                .extracting(StoredObject::name)
+                .isEqualTo(
+                        open("prod").list("").stream().map(StoredObject::name).toList());
+        assertThat(directory.resolve("second").resolve(first.name())).hasContent("1-2 signature");
+    }
+
+    @Test
+    void failsOnlyForPiecesThatNoLargerPieceReplaces() throws IOException {
+        var pruned = add(1, 2, true);
+        var large = add(1, 4, true);
+        var damaged = add(5, 6, true);
+        var last = add(7, 8, true);
+        var copier = createCopier();
+        open("prod").delete(pruned.name());
+        open("prod").delete(damaged.name());
+        open("prod").put(damaged.name(), "other".getBytes(UTF_8));
+
+        assertThat(copier.copy().failures())
+                .singleElement()
+                .asString()
+                .contains(damaged.name(), "does not match the hash");
+        assertThat(open("second").list("")).extracting(StoredObject::name).containsExactly(large.name(), last.name());
+    }
+
+    @Test
+    void copiesTheRestOfLogWithUnreadablePiece() throws IOException {
+        var source = new MemoryStore();
+        var pieces = List.of(add(1, 2, true), add(3, 4, true), add(5, 6, true));
+        for (var piece : pieces) {
+            source.put(
+                    piece.name(), Files.readAllBytes(directory.resolve("prod").resolve(piece.name())));
+        }
+        source.unreadable.add(pieces.get(1).name());
+        var log = StoredLog.read(source, Optional.empty(), SampleBackups.NOW);
+
+        var result = new LogCopier(source, open("second"), log, Optional.empty()).copy();
+
+        assertThat(result.failures())
+                .singleElement()
+                .asString()
+                .contains(pieces.get(1).name(), "InvalidObjectState");
+        assertThat(open("second").list(""))
+                .extracting(StoredObject::name)
+                .containsExactly(pieces.getFirst().name(), pieces.getLast().name());
+    }
+}
