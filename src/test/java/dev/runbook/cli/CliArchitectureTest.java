@@ -37,7 +37,7 @@ class CliArchitectureTest {
             Map.entry("catalog", Set.of("options", "terminal")),
             Map.entry("usage", Set.of("options")),
             Map.entry("manual", Set.of("options", "terminal")),
-            Map.entry("schedule", Set.of("options", "terminal")),
+            Map.entry("schedule", Set.of("options", "terminal", "inventory")),
             Map.entry("inventory", Set.of("options", "terminal")),
             Map.entry("snapshot", Set.of("options", "terminal", "inventory")),
             Map.entry("discovery", Set.of("options", "terminal", "inventory", "snapshot")),

@@ -41,7 +41,7 @@ class BuildRulesTest {
         var listed = Files.readAllLines(CliRunner.home().resolve("tests/thorough-parts.txt")).stream()
                 .filter(line -> line.startsWith(" "))
                 .flatMap(line -> Stream.of(line.strip().split(" +", -1)))
-                .filter(word -> !word.startsWith("-D"))
+                .filter(word -> !word.startsWith("-"))
                 .toList();
         var thorough = findThoroughClasses();
 

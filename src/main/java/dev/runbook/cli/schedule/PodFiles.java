@@ -11,7 +11,6 @@ import dev.runbook.engine.language.RunbookLoadResult;
 import dev.runbook.engine.language.RunbookLoader;
 import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.language.inventory.WrittenSecrets;
-import dev.runbook.etcd.backup.schedule.CronJobManifestRenderer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,32 +21,33 @@ import java.util.stream.Stream;
 
 /** Finds the files that the pod of a CronJob needs, and refuses a run that would not work with those files alone. */
 record PodFiles(CommandEnvironment environment, RunbookLoadRequest request, RunbookLoadResult.LoadedRunbook loaded) {
-    /** Thrown if the run would not work in a pod, or would expose a secret there. */
-    static final class RefusedException extends Exception {
-        final transient Problem problem;
 
-        RefusedException(Problem problem) {
-            super(problem.summary());
-            this.problem = problem;
-        }
+    /** Returns the name of the runbook if the image has it, together with the files that it includes. */
+    Optional<String> findShippedName() {
+        var shipped = new ShippedFileLocator(environment);
+        return shipped.listRunbookNames().stream()
+                .filter(name -> toAbsolute(shipped.resolveRunbook(name)).equals(toAbsolute(request.runbook())))
+                .findFirst();
     }
 
-    CronJobManifestRenderer.Sources collect(List<Path> clusters) throws UsageException, RefusedException {
-        var runbook = toAbsolute(request.runbook());
-        var shipped = new ShippedFileLocator(environment);
-        var shippedName = shipped.listRunbookNames().stream()
-                .filter(name -> toAbsolute(shipped.resolveRunbook(name)).equals(runbook))
-                .findFirst();
+    List<String> listConfigMapFiles(List<Path> clusters) throws UsageException, RefusedException {
         requireCompleteInventories(request);
         for (var cluster : clusters) {
             requireCompleteInventories(request.withInventories(List.of(cluster)));
         }
-        var included = shippedName.isPresent() ? List.<Path>of() : listIncludedFiles(runbook);
-        return new CronJobManifestRenderer.Sources(
-                shippedName, included.stream().map(Path::toString).toList(), listInputFiles());
+        var files = new ArrayList<Path>();
+        if (findShippedName().isEmpty()) {
+            files.add(toAbsolute(request.runbook()));
+            files.addAll(listIncludedFiles(files.getFirst()));
+        }
+        request.inventories().stream()
+                .map(this::toAbsolute)
+                .filter(Files::exists)
+                .forEach(files::add);
+        return files.stream().map(Path::toString).toList();
     }
 
-    private static RefusedException createRefusal(String reason, String advice) {
+    static RefusedException createRefusal(String reason, String advice) {
         var arguments = new ArrayList<>(SuggestedCommand.Invocation.current().arguments());
         arguments.replaceAll(word -> word.equals("--kubernetes") ? "--cron" : word);
         int image = arguments.indexOf("--image");
@@ -93,30 +93,6 @@ record PodFiles(CommandEnvironment environment, RunbookLoadRequest request, Runb
                 }
             }
         }
-    }
-
-    /** Returns the files that inputs name, such as a signing key. Any other local path does not outlive the pod. */
-    private List<String> listInputFiles() throws RefusedException {
-        var files = new ArrayList<String>();
-        for (var input : loaded.runbook().inputs()) {
-            var value = loaded.inputs().get(input.name());
-            boolean isLocal = value instanceof Path
-                    || (input.name().equals("to") && !String.valueOf(value).contains("://"));
-            if (!isLocal || value == null || input.defaultValue().equals(Optional.of(value))) {
-                continue;
-            }
-            boolean isArgument = request.values().stream()
-                    .anyMatch(given -> given.text().strip().startsWith(input.name() + "="));
-            if (!isArgument || !(value instanceof Path file) || !Files.isRegularFile(file)) {
-                throw createRefusal(
-                        "input " + input.name() + " is the local path " + value
-                                + ", but a pod has no files of this machine and loses its own",
-                        "send backups to a remote store with backup-offsite,"
-                                + " and pass a file that the run reads as -e " + input.name() + "=FILE");
-            }
-            files.add(file.toString());
-        }
-        return files;
     }
 
     /** Returns the other files in the directory of the runbook that it includes, after validating a copy of them. */

@@ -10,8 +10,10 @@ import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.RunbookLoadResult;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -112,17 +114,33 @@ record ScheduledCommandLine(CommandEnvironment environment) {
                 .findFirst();
     }
 
+    /** Returns the arguments of {@code -e} with absolute paths. A path from a file becomes an argument too. */
     List<String> resolveValues(List<String> provided, RunbookLoadResult.LoadedRunbook loaded) {
-        return provided.stream().map(text -> resolveValue(text.strip(), loaded)).toList();
+        var paths = findLocalPaths(loaded);
+        var values = new ArrayList<String>();
+        for (var argument : provided) {
+            var text = argument.strip();
+            if (text.startsWith("@")) {
+                values.add("@" + toAbsolutePath(Path.of(text.substring(1))));
+            } else if (!paths.containsKey(text.split("=", 2)[0].strip())) {
+                values.add(text);
+            }
+        }
+        paths.forEach((name, path) -> values.add(name + "=" + path));
+        return values;
     }
 
-    private String resolveValue(String text, RunbookLoadResult.LoadedRunbook loaded) {
-        if (text.startsWith("@")) {
-            return "@" + toAbsolutePath(Path.of(text.substring(1)));
+    /** Returns the inputs that were set to a path on this machine, by name. */
+    static Map<String, Path> findLocalPaths(RunbookLoadResult.LoadedRunbook loaded) {
+        var paths = new LinkedHashMap<String, Path>();
+        for (var input : loaded.runbook().inputs()) {
+            // The loader turns a URL into a placeholder such as /s3:/bucket/prod.
+            if (loaded.inputs().get(input.name()) instanceof Path path
+                    && !input.defaultValue().equals(Optional.of(path))
+                    && !path.toString().matches("/\\w+:/.*")) {
+                paths.put(input.name(), path);
+            }
         }
-        var name = text.split("=", 2)[0].strip();
-        return findType(name, loaded).filter(ValueType.PATH::equals).isPresent()
-                ? name + "=" + loaded.inputs().get(name)
-                : text;
+        return paths;
     }
 }

@@ -2,7 +2,6 @@ package dev.runbook.cli.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.fleet.DebianSuite;
@@ -23,32 +22,48 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("fleet")
 @ExtendWith(FleetGuard.class)
 class PackagesExternalTest {
-    private static final Path PACKAGES = CliRunner.home().resolve("src/target/dist");
+    private static final Path PACKAGES = SchedulingHost.PACKAGES;
 
     @TempDir
     private Path directory;
 
+    /** The hosts have no cron, so the line of the crontab is run as cron would. A drill restores its backup. */
     @Test
-    void restoresWithDebianPackageWithoutJava() throws IOException, InterruptedException {
+    void restoresWithDebianPackageWithoutJava() throws IOException {
+        assertThat(PACKAGES.resolve("SHA256SUMS")).as("the packages were built").isRegularFile();
         var members = ControlPlanes.external(DebianSuite.TRIXIE);
         members.awaitHealthy();
         var clusters = members.clusterIds().values();
+        var host = SchedulingHost.install(members.fleet(), directory);
+        var before = members.writeUniqueObject("before");
 
-        installAndBackUp("dpkg -i /dist/*.deb", "apply restore -e snapshot=/root/backup.db");
+        host.render("--systemd --at daily --name backup " + SchedulingHost.BACKUP + "timer");
+        host.awaitTimer("backup");
+        host.run("chown runbook /opt/signing.key");
+        host.render("--cron --at @daily --name job " + SchedulingHost.BACKUP + "cron");
+        host.run("""
+        mkdir -p /etc/cron.d
+        follow job
+        runuser -u runbook -- env -iC ~runbook HOME=$(echo ~runbook) RUNBOOK_JAVA_OPTIONS=$RUNBOOK_JAVA_OPTIONS $(grep '^[A-Z_]*=' job) \\
+            sh -c "$(sed -n 's/^@daily runbook //p' job)"
+        if journalctl -t job | grep -B 30 'exit code'; then exit 1; fi
+        """);
+        host.render(
+                "--systemd --at daily --name drill drill -e snapshot=file:///var/backups/cron -e members=1 --identity /opt/backup.key -e present=/registry/configmaps/default/"
+                        + before);
+        host.awaitTimer("drill");
+        var after = members.writeUniqueObject("after");
+        host.restore("timer");
 
         members.awaitHealthy();
         assertThat(members.clusterIds().values()).doesNotContainAnyElementsOf(clusters);
+        assertThat(members.objectPresence(before)).isEqualTo(members.sameForAllNodes(true));
+        assertThat(members.objectPresence(after)).isEqualTo(members.sameForAllNodes(false));
     }
 
     /** The archive has the same runtime and jars as the Debian package, so it does not repeat the restore. */
     @Test
     void backsUpWithArchiveWithoutJava() throws IOException, InterruptedException {
-        installAndBackUp(
-                "tar -xzf /dist/*.tar.gz -C /opt && ln -s /opt/runbook-*/bin/runbook /usr/local/bin/",
-                "test -s /root/backup.db");
-    }
-
-    private void installAndBackUp(String install, String afterwards) throws IOException, InterruptedException {
         assertThat(PACKAGES.resolve("SHA256SUMS")).as("the packages were built").isRegularFile();
         var members = ControlPlanes.external(DebianSuite.TRIXIE);
         members.awaitHealthy();
@@ -70,7 +85,7 @@ class PackagesExternalTest {
                 "--entrypoint=sh",
                 image,
                 "-c",
-                buildScript(install, fleet, afterwards));
+                buildScript(fleet));
 
         assertThat(result.status()).as(result.output()).isZero();
         assertThat(result.output()).contains("<h1>Succeeded</h1>");
@@ -86,16 +101,15 @@ class PackagesExternalTest {
                 .noneMatch(line -> line.matches(".*/(runbook-fleet|runbook-demo|testcontainers|docker-java).*"));
     }
 
-    private static String buildScript(String install, Path fleet, String afterwards) {
+    private static String buildScript(Path fleet) {
         return """
             set -eu
             if command -v java; then exit 1; fi
-            %s
-            apply() { runbook apply "$@" -i %2$s/inventory.yml --known-hosts %2$s/known_hosts -y; }
-            apply backup -e to=/root/backup.db
-            %3$s
+            tar -xzf /dist/*.tar.gz -C /opt && ln -s /opt/runbook-*/bin/runbook /usr/local/bin/
+            runbook apply backup -e to=/root/backup.db -i %1$s/inventory.yml --known-hosts %1$s/known_hosts -y
+            test -s /root/backup.db
             runbook runs show "$(runbook runs list | head -n 1 | cut -d ' ' -f 1)" --html /root/run.html
             grep -o '<h1>.*</h1>' /root/run.html
-            """.formatted(install, fleet, afterwards);
+            """.formatted(fleet);
     }
 }

@@ -2,6 +2,7 @@ package dev.runbook.engine.language;
 
 import dev.runbook.api.step.RemoteFileResolver;
 import dev.runbook.engine.language.inventory.InventoryLoader;
+import dev.runbook.engine.language.inventory.sops.AgeIdentities;
 import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
 import dev.runbook.engine.language.inventory.source.SudoPasswordAvailability;
 import dev.runbook.engine.language.inventory.vault.AnsibleVaultPasswordProvider;
@@ -94,6 +95,11 @@ public record RunbookLoadRequest(
     public RunbookLoadRequest with(AnsibleVaultPasswordProvider passwords) {
         return new RunbookLoadRequest(
                 runbook, inventories, values, limit, options, unreachable, environment.with(passwords), sudoPassword);
+    }
+
+    public RunbookLoadRequest with(AgeIdentities identities) {
+        return new RunbookLoadRequest(
+                runbook, inventories, values, limit, options, unreachable, environment.with(identities), sudoPassword);
     }
 
     public RunbookLoadRequest with(RunOptions other) {

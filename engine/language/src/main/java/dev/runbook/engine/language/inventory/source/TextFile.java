@@ -8,11 +8,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 
 /** A text file, or the reason why it cannot be read. */
 public sealed interface TextFile {
     /** The maximum size of a runbook, inventory or variables file, in bytes. The YAML parser enforces a lower limit. */
     long MAXIMUM_BYTES = 16L * 1024 * 1024;
+
+    /** While this value is bound, it receives the path of each file that is read. */
+    ScopedValue<Consumer<Path>> READ_LISTENER = ScopedValue.newInstance();
 
     record FileContents(String name, String content) implements TextFile {}
 
@@ -31,6 +35,7 @@ public sealed interface TextFile {
                 return createReadError(
                         "file-too-large", name + " is too large to read", "check that you specified the correct file");
             }
+            READ_LISTENER.orElse(_ -> {}).accept(path);
             var decoder = StandardCharsets.UTF_8.newDecoder();
             return new FileContents(
                     name,

@@ -5,20 +5,19 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Renders a schedule as a CronJob and its ServiceAccount. The output refers to the ConfigMap and Secret that hold the
  * job's files but does not include them.
  *
  * @param image a container image with {@code runbook} on its PATH
+ * @param files the paths of the files for the ConfigMap
  * @param clusters the paths of inventories in one directory, each of which gets its own run, or an empty list for a
  *     single run
  */
-public record CronJobManifestRenderer(ScheduledRun run, String image, List<String> clusters, Sources sources) {
+public record CronJobManifestRenderer(ScheduledRun run, String image, List<String> clusters, List<String> files) {
     private static final String FILES = ScheduledRun.CONFIG_DIRECTORY + "/files";
-    private static final String SECRET = ScheduledRun.CONFIG_DIRECTORY + "/secret";
+    public static final String SECRET = ScheduledRun.CONFIG_DIRECTORY + "/secret";
     private static final String CLUSTERS = ScheduledRun.CONFIG_DIRECTORY + "/clusters";
 
     private static final int PARALLELISM = 5;
@@ -26,23 +25,14 @@ public record CronJobManifestRenderer(ScheduledRun run, String image, List<Strin
     /** The maximum number of attempts for a scheduled job. A failed job is retried once. */
     private static final int MAX_ATTEMPTS = 2;
 
-    /**
-     * Where the pod gets the runbook and the files that the command line does not show.
-     *
-     * @param shippedName the name of the runbook if the image has it, together with the files that it includes
-     * @param included the files next to the runbook that it includes
-     * @param inputFiles the files that inputs name, which may be keys
-     */
-    public record Sources(Optional<String> shippedName, List<String> included, List<String> inputFiles) {}
-
     public CronJobManifestRenderer {
         clusters = List.copyOf(clusters);
+        files = files.stream().distinct().toList();
     }
 
     /** Returns the Kubernetes objects as a single YAML file, keyed by file name. */
     public Map<String, String> render() throws InvalidScheduleException {
-        validateConfigMapKeys(Stream.concat(listConfigMapFiles().stream(), listSecretFiles().stream())
-                .toList());
+        validateConfigMapKeys(files);
         validateConfigMapKeys(clusters);
         return buildCronJob().renderFile("""
             # Create the following objects from files first. If a file changes, delete its object and create it again:
@@ -54,14 +44,8 @@ public record CronJobManifestRenderer(ScheduledRun run, String image, List<Strin
     private CronJob buildCronJob() throws InvalidScheduleException {
         var cronJob = CronJob.of("cronjob.yml", run.name()).withSchedule(run.times(), run.zone());
         var job = cronJob.job();
-        var arguments = new ArrayList<>(List.of("runbook"));
-        arguments.addAll(run.buildArguments(this::resolvePathInPod));
-        for (var file : sources.inputFiles()) {
-            arguments.replaceAll(word -> word.endsWith("=" + file)
-                    ? word.substring(0, word.length() - file.length()) + resolvePathInPod(file)
-                    : word);
-        }
-        arguments.addAll(ScheduledRun.buildSshOptions(SECRET));
+        var arguments = new ArrayList<>(run.credentials().relocate(run.buildCommand(), SECRET));
+        arguments.replaceAll(word -> files.contains(word) ? FILES + "/" + extractFileName(word) : word);
         arguments.replaceAll(CronJob::escapeArgument);
         int rounds = 1;
         if (clusters.isEmpty()) {
@@ -87,9 +71,13 @@ public record CronJobManifestRenderer(ScheduledRun run, String image, List<Strin
 
     /** Returns YAML comments with the commands that create the ConfigMaps and the Secret. */
     private String renderSetupInstructions() throws InvalidScheduleException {
-        var secrets = new ArrayList<>(List.of(ScheduledRun.KEY + "=KEY", ScheduledRun.KNOWN_HOSTS + "=FILE"));
-        secrets.addAll(listSecretFiles());
-        var commands = renderCreateCommand("configmap " + run.name(), listConfigMapFiles())
+        var credentials = run.credentials();
+        var secrets = new ArrayList<>(List.of("ssh-key=KEY", "known_hosts=FILE"));
+        credentials.files().stream()
+                .skip(secrets.size())
+                .forEach(file -> secrets.add(
+                        file.endsWith("/" + credentials.nameOf(file)) ? file : credentials.nameOf(file) + "=" + file));
+        var commands = renderCreateCommand("configmap " + run.name(), files)
                 + renderCreateCommand("secret generic " + run.name(), secrets);
         if (!clusters.isEmpty()) {
             var directory = clusters.getFirst().substring(0, clusters.getFirst().lastIndexOf('/'));
@@ -104,26 +92,6 @@ public record CronJobManifestRenderer(ScheduledRun run, String image, List<Strin
             command.append(" --from-file=").append(CronJob.quoteInComment(file));
         }
         return command + "\n";
-    }
-
-    private List<String> listConfigMapFiles() {
-        return Stream.concat(run.listNonSecretFiles().stream(), sources.included().stream())
-                .filter(file -> sources.shippedName().isEmpty() || !file.equals(run.runbook()))
-                .distinct()
-                .toList();
-    }
-
-    private List<String> listSecretFiles() {
-        return Stream.concat(run.listInputValueFiles().stream(), sources.inputFiles().stream())
-                .distinct()
-                .toList();
-    }
-
-    private String resolvePathInPod(String file) {
-        if (file.equals(run.runbook()) && sources.shippedName().isPresent()) {
-            return sources.shippedName().get();
-        }
-        return (listSecretFiles().contains(file) ? SECRET : FILES) + "/" + extractFileName(file);
     }
 
     private static String extractFileName(String file) {

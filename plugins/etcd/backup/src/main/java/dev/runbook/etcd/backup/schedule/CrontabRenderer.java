@@ -2,10 +2,7 @@ package dev.runbook.etcd.backup.schedule;
 
 import dev.runbook.engine.transport.shell.script.ShellQuoter;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /** Renders a schedule as a file for {@code /etc/cron.d}. */
@@ -33,15 +30,13 @@ public final class CrontabRenderer {
             throw new InvalidScheduleException(
                     "cron supports only the system time zone; omit the time zone, or use systemd");
         }
-        var arguments = new ArrayList<>(List.of(run.binary()));
-        arguments.addAll(run.buildArguments(UnaryOperator.identity()));
-        arguments.addAll(ScheduledRun.buildSshOptions(ScheduledRun.CONFIG_DIRECTORY));
+        var arguments = run.buildCommand();
         // cron turns a bare percent sign into a line break, and removes a backslash before one. Debian's cron also
         // turns two backslashes into one. A user's backslash is in single quotes, so empty quotes can follow it.
         var command =
                 "{ flock -n -E 75 %s/%s.lock timeout -k 300 %d %s || echo \"exit code $? (75: previous run is still active, 124: timed out)\"; } 2>&1 | logger -t %s"
                         .formatted(
-                                ScheduledRun.STATE_DIRECTORY,
+                                JobUser.HOME,
                                 run.name(),
                                 run.timeout().toSeconds(),
                                 ShellQuoter.quoteAll(arguments).replaceAll("\\\\(?=[\\\\%])", "$0''"),
@@ -53,16 +48,16 @@ public final class CrontabRenderer {
                     + " characters, but this command has " + length
                     + "; move the inputs to a file and pass it with -e @FILE, or use systemd");
         }
-        return Map.of(run.name(), """
-            # Setup:   useradd --system --home-dir /var/lib/runbook --create-home --shell /usr/sbin/nologin runbook
-            #          install -o runbook -m 600 KEY /etc/runbook/ssh-key; install -m 644 KNOWN_HOSTS /etc/runbook/known_hosts
+        return Map.of(
+                run.name(),
+                run.renderSetup(JobUser.NAME)
+                        + """
             # Install: cp %s /etc/cron.d/
-            # Output is sent to syslog.
+            # Output is sent to syslog. The keys of an S3 store belong in ~runbook/.aws/credentials.
             SHELL=/bin/sh
             PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
             RUNBOOK_STATE=%s
             %s runbook %s
-            """.formatted(
-                        run.name(), ScheduledRun.STATE_DIRECTORY, validateCronExpression(run.times()), command));
+            """.formatted(run.name(), JobUser.HOME, validateCronExpression(run.times()), command));
     }
 }

@@ -1,23 +1,20 @@
 package dev.runbook.etcd.backup.schedule;
 
+import dev.runbook.engine.transport.shell.script.ShellQuoter;
 import java.time.Duration;
 import java.time.ZoneId;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A runbook that is applied on a recurring schedule.
+ * A command that a scheduler starts.
  *
  * @param name the name for units, files and Kubernetes objects, consisting of lowercase letters, digits and dashes
- * @param title the name declared in the runbook
- * @param binary the path of the CLI on the machine that runs the schedule
- * @param runbook the absolute path of the runbook
- * @param inventories absolute paths or comma-separated host lists
- * @param values input values, each either {@code NAME=VALUE} or {@code @} followed by an absolute path
- * @param options additional arguments for {@code apply}
+ * @param command the binary and its arguments with absolute paths, without the options for SSH
+ * @param privateFiles the files in the command that the job reads as {@link Credentials}
+ * @param newDirectories the directories that the job writes to, and that do not exist yet
  * @param times the schedule, in the syntax of the scheduler
  * @param zone the time zone of the schedule, or empty for the machine's time zone
  * @param timeout the maximum duration of a run
@@ -25,86 +22,53 @@ import java.util.stream.Stream;
 public record ScheduledRun(
         String name,
         String title,
-        String binary,
-        String runbook,
-        List<String> inventories,
-        List<String> values,
-        List<String> options,
+        List<String> command,
+        List<String> privateFiles,
+        List<String> newDirectories,
         String times,
         Optional<ZoneId> zone,
         Duration timeout) {
-    /** The directory that contains the SSH key and the known hosts file on the machine that runs the scheduled job. */
     static final String CONFIG_DIRECTORY = "/etc/runbook";
-
-    static final String KEY = "ssh-key";
-    static final String KNOWN_HOSTS = "known_hosts";
-
-    /** The home and state directory of the {@code runbook} user. */
-    static final String STATE_DIRECTORY = "/var/lib/runbook";
+    public static final String SSH_KEY = CONFIG_DIRECTORY + "/ssh-key";
+    static final String KNOWN_HOSTS = CONFIG_DIRECTORY + "/known_hosts";
 
     public ScheduledRun {
-        inventories = List.copyOf(inventories);
-        values = List.copyOf(values);
-        options = List.copyOf(options);
+        command = List.copyOf(command);
+        privateFiles = List.copyOf(privateFiles);
+        newDirectories = List.copyOf(newDirectories);
     }
 
-    /**
-     * Returns the CLI arguments for the scheduled run. {@code pathMapper} converts each local path to the corresponding
-     * path in the environment where the scheduled job runs.
-     */
-    List<String> buildArguments(UnaryOperator<String> pathMapper) throws InvalidScheduleException {
-        var arguments = new ArrayList<>(List.of("apply", pathMapper.apply(runbook)));
-        for (var inventory : inventories) {
-            arguments.addAll(List.of("-i", isInventoryFile(inventory) ? pathMapper.apply(inventory) : inventory));
-        }
-        for (var value : values) {
-            arguments.addAll(
-                    List.of("-e", isInputFileReference(value) ? "@" + pathMapper.apply(value.substring(1)) : value));
-        }
-        arguments.addAll(options);
-        arguments.add("--yes");
-        for (var argument : arguments) {
-            if (argument.chars().anyMatch(Character::isISOControl)) {
+    List<String> buildCommand() throws InvalidScheduleException {
+        requireSingleLines(command);
+        return Stream.concat(command.stream(), Stream.of("--private-key", SSH_KEY, "--known-hosts", KNOWN_HOSTS))
+                .toList();
+    }
+
+    static void requireSingleLines(List<String> words) throws InvalidScheduleException {
+        for (var word : words) {
+            if (word.chars().anyMatch(Character::isISOControl)) {
                 throw new InvalidScheduleException(
-                        "arguments of a scheduled run cannot contain line breaks or other control characters, but got"
-                                + " \""
-                                + argument.replaceAll("\\p{Cntrl}", "?")
+                        "arguments of a scheduled run cannot contain line breaks or other control characters, but got \""
+                                + word.replaceAll("\\p{Cntrl}", "?")
                                 + "\"; put the values in a file and pass `-e @FILE`");
             }
         }
-        return arguments;
     }
 
-    /** Returns the options that select the SSH key and the known hosts file in the given directory. */
-    static List<String> buildSshOptions(String directory) {
-        return List.of("--private-key", directory + "/" + KEY, "--known-hosts", directory + "/" + KNOWN_HOSTS);
+    Credentials credentials() {
+        return new Credentials(Stream.concat(Stream.of(SSH_KEY, KNOWN_HOSTS), privateFiles.stream())
+                .toList());
     }
 
-    List<String> listNonSecretFiles() {
-        return Stream.concat(Stream.of(runbook), inventories.stream().filter(ScheduledRun::isInventoryFile))
-                .toList();
-    }
-
-    /** Returns the paths of the files with input values, which may contain secrets. */
-    List<String> listInputValueFiles() {
-        return values.stream()
-                .filter(ScheduledRun::isInputFileReference)
-                .map(value -> value.substring(1))
-                .toList();
-    }
-
-    /** Returns the local paths of all files that the scheduled run reads. */
-    List<String> listFiles() {
-        return Stream.of(List.of(binary), listNonSecretFiles(), listInputValueFiles())
-                .flatMap(List::stream)
-                .toList();
-    }
-
-    private static boolean isInventoryFile(String inventory) {
-        return inventory.startsWith("/");
-    }
-
-    private static boolean isInputFileReference(String value) {
-        return value.startsWith("@");
+    /** Returns comments with the commands that prepare a machine for the job. */
+    String renderSetup(String ownerOfKey) throws InvalidScheduleException {
+        requireSingleLines(newDirectories);
+        return """
+            # Setup:   %s
+            #          install -D -o %s -m 600 KEY %s; install -m 644 KNOWN_HOSTS %s
+            """.formatted(JobUser.CREATE_COMMAND, ownerOfKey, SSH_KEY, KNOWN_HOSTS)
+                + Stream.concat(Stream.of(JobUser.HOME), newDirectories.stream())
+                        .map(path -> "#          install -d -o runbook -m 700 " + ShellQuoter.quote(path) + "\n")
+                        .collect(Collectors.joining());
     }
 }

@@ -1,7 +1,7 @@
 /**
  * Renders systemd, cron and Kubernetes schedules that apply a runbook periodically.
  *
- * <p>Only transforms text and has no side effects.
+ * <p>Changes no file.
  */
 @NullMarked
 package dev.runbook.etcd.backup.schedule;

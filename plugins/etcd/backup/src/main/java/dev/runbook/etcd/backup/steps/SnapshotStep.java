@@ -55,7 +55,7 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
      */
     private static final String NO_SAFETY_SNAPSHOT = "no-safety-snapshot";
 
-    private static final String NOT_ENCRYPTED = "backup-not-encrypted";
+    public static final String NOT_ENCRYPTED = "backup-not-encrypted";
 
     public enum SaveMethod {
         /** The snapshot is streamed through SSH to the machine that runs runbook, using the host's certificates. */
@@ -120,7 +120,7 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
         }
 
         /** Returns the backup store that the {@code to} parameter names, or empty if it names a file. */
-        Optional<String> store() {
+        public Optional<String> store() {
             if (to.isEmpty() || !isBackupStore(to, via, encryptTo, signWith)) {
                 return Optional.empty();
             }

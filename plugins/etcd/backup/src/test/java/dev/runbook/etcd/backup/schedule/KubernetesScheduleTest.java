@@ -34,10 +34,10 @@ class KubernetesScheduleTest {
 
     private static String render(List<String> clusters) throws InvalidScheduleException {
         var schedule = new CronJobManifestRenderer(
-                SampleSchedules.nightly("30 2 * * 1-5", Optional.empty()),
+                SampleSchedules.nightly("runbook", "30 2 * * 1-5", Optional.empty()),
                 "registry.example.org/runbook:1.0",
                 clusters,
-                new CronJobManifestRenderer.Sources(Optional.empty(), List.of(), List.of()));
+                List.of("/etc/runbook/backup.yml", "/etc/runbook/prod.yml"));
         return schedule.render().values().iterator().next();
     }
 

@@ -80,9 +80,7 @@ class ScheduleTest {
         var run = new ScheduledRun(
                 "run",
                 "Copy C:\\",
-                "/bin/true",
-                "/run.yml",
-                List.of(),
+                List.of("/bin/true"),
                 List.of(),
                 List.of(),
                 "daily",
@@ -113,9 +111,20 @@ class ScheduleTest {
 
     @Test
     void rejectsFilesThatSystemdServiceCannotRead() throws Exception {
-        var run = runWithValue("@/root/values.yml");
-        assertThatThrownBy(() -> SystemdTimerRenderer.render(run))
+        assertThatThrownBy(() -> JobUser.UNDER_SYSTEMD.requireReadable(Path.of("/root/values.yml")))
                 .hasMessageStartingWith("/root/values.yml cannot be read");
+    }
+
+    @Test
+    void givesEachCredentialItsOwnValidName() throws Exception {
+        var command = List.of("/a/key", "@/b/key", "to=sftp://host/a/key?key=/a/key&ca=/c/50% key", "/a/key.pub");
+        var credentials = new Credentials(List.of("/a/key", "/b/key", "/c/50% key"));
+
+        assertThat(credentials.relocate(command, "/run"))
+                .containsExactly(
+                        "/run/key", "@/run/1-key", "to=sftp://host/a/key?key=/run/key&ca=/run/50__key", "/a/key.pub");
+        assertThat(new SystemdService("run", "Run", command, credentials, "/environment").renderDaemon())
+                .contains("LoadCredential=1-key:/b/key\n", "LoadCredential=50__key:/c/50%% key\n");
     }
 
     private static String renderCrontab(ScheduledRun run) throws InvalidScheduleException {
@@ -126,10 +135,8 @@ class ScheduleTest {
         return new ScheduledRun(
                 "run",
                 "Run",
-                "/bin/true",
-                "/run.yml",
+                List.of("/bin/true", "-e", value),
                 List.of(),
-                List.of(value),
                 List.of(),
                 "@daily",
                 Optional.empty(),
