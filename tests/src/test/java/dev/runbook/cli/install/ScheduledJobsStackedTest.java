@@ -13,6 +13,7 @@ import dev.runbook.cli.testing.ObjectStorage;
 import dev.runbook.cli.testing.SigningKey;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.LoginAccount;
+import dev.runbook.fleet.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,10 +42,10 @@ class ScheduledJobsStackedTest {
 
     @Test
     void restoresBackupThatCronHasMade() throws IOException {
-        try (var fleet = ControlPlanes.leaseExternal(DebianSuite.TRIXIE, 1)) {
+        // Only these hosts have cron.
+        try (var fleet = TestCluster.startBareHosts(1)) {
             var host = SchedulingHost.install(fleet, directory);
-            fleet.putKey("written", "before");
-            host.run("apt-get update -q && apt-get install -qy --no-install-recommends cron");
+            host.run("apt-get install -qy etcd-server etcd-client; systemctl start etcd; etcdctl put written before");
             host.run("useradd --system --home-dir /var/lib/runbook-jobs runbook; chown runbook /opt/signing.key");
             host.render("--cron --at '* * * * *' --name job " + SchedulingHost.BACKUP + "prod");
             host.run("""
@@ -55,11 +56,11 @@ class ScheduledJobsStackedTest {
                 flock ~runbook/job.lock true
                 if journalctl -t job | grep -B 30 'exit code'; then exit 1; fi
                 """);
-            fleet.putKey("written", "after");
+            host.run("etcdctl put written after");
 
             host.restore("prod");
 
-            assertThat(fleet.getValue("written")).contains("before");
+            assertThat(host.run("etcdctl get written --print-value-only")).isEqualTo("before\n");
         }
     }
 
@@ -96,6 +97,9 @@ class ScheduledJobsStackedTest {
                     + " " + worker.containerId();
             shell.run("docker network connect " + link);
             try {
+                worker.exec("iptables -t nat -A POSTROUTING -d "
+                                + other.nodes().getFirst().address() + " -j MASQUERADE")
+                        .requireSuccess("let pods reach the other cluster");
                 runCronJob(manifest, shell);
             } finally {
                 stacked.fleet().runKubectl("delete", "cronjob", "job");
