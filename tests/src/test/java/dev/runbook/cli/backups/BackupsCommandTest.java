@@ -69,6 +69,35 @@ class BackupsCommandTest {
     }
 
     @Test
+    void stopsShipperThatHasNoUsableKey() throws Exception {
+        var inventory = Files.writeString(
+                directory.resolve("hosts.ini"),
+                "[etcd]\ncp1 ansible_host=127.0.0.1 ansible_port=1 ansible_ssh_private_key_file=missing-key\n");
+        assertThat(run("ship", prod, "--allow-unencrypted", "-i", inventory.toString())
+                        .expect(ExitCode.BAD_INPUT)
+                        .stderr())
+                .contains("missing-key does not exist")
+                .doesNotContain("leader");
+    }
+
+    @Test
+    void namesLatestBackupWhenStoreIsPassedAsSnapshot() {
+        assertThat(new CliRunner(directory.resolve("state"))
+                        .run(
+                                "plan",
+                                CliRunner.shippedRunbook("restore.yml").toString(),
+                                "-i",
+                                CliRunner.home()
+                                        .resolve("inventory/simulated.yml")
+                                        .toString(),
+                                "-e",
+                                "snapshot=" + prod)
+                        .expect(ExitCode.BAD_INPUT)
+                        .stderr())
+                .contains(prod + "/latest");
+    }
+
+    @Test
     void countsNoBackupThatFailedItsCheck() throws Exception {
         damageAndVerify(newer);
         assertThat(run("status", prod).expect(ExitCode.DONE).stdout())

@@ -4,6 +4,7 @@ import com.hierynomus.sshj.common.KeyDecryptionFailedException;
 import com.hierynomus.sshj.userauth.fido.SecurityKeyPrivateKey;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.SensitiveString;
+import dev.runbook.engine.transport.UnusableCredentialsException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -56,7 +57,7 @@ final class PrivateKeyLoader {
         }
 
         NodeUnreachableException toUnreachableException() {
-            return new NodeUnreachableException(String.valueOf(getMessage()), hint);
+            return new UnusableCredentialsException(String.valueOf(getMessage()), hint);
         }
     }
 

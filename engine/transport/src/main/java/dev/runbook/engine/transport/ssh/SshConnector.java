@@ -7,6 +7,7 @@ import dev.runbook.engine.transport.ConnectionFailedException;
 import dev.runbook.engine.transport.LoginRejectedException;
 import dev.runbook.engine.transport.UnknownHostKeyException;
 import dev.runbook.engine.transport.UnknownHostKeyException.HostKey;
+import dev.runbook.engine.transport.UnusableCredentialsException;
 import dev.runbook.engine.transport.shell.wire.HostTransport;
 import java.io.IOException;
 import java.net.UnknownHostException;
@@ -171,7 +172,7 @@ public final class SshConnector {
             throws NodeUnreachableException {
         var credentials = SshCredentials.of(target, settings, keys);
         if (credentials.methods().isEmpty()) {
-            throw new NodeUnreachableException(
+            throw new UnusableCredentialsException(
                     node + ": no SSH credentials are available" + describeSkippedKeys(credentials),
                     "specify a key with --private-key or ansible_ssh_private_key_file, or load a key into ssh-agent");
         }

@@ -303,10 +303,15 @@ public final class CachingSnapshotReader implements SnapshotReader {
                             summary.storage().trailer() instanceof SnapshotChecksumResult.TrailerVerified),
                     contents);
         } catch (InvalidSnapshotException e) {
-            return new CacheEntry.InvalidSnapshot(Problem.onCommandLine(
-                    "bad-snapshot",
-                    String.valueOf(e.getMessage()),
-                    "specify a file created by `etcdctl snapshot save FILE`, or a backup's URL or absolute path"));
+            return new CacheEntry.InvalidSnapshot(
+                    Problem.onCommandLine(
+                            "bad-snapshot",
+                            String.valueOf(e.getMessage()),
+                            Files.isDirectory(path)
+                                    ? "for the newest backup in a store, specify "
+                                            + path.toAbsolutePath().resolve("latest")
+                                            + "; otherwise, specify a file created by `etcdctl snapshot save FILE`"
+                                    : "specify a file created by `etcdctl snapshot save FILE`, or a backup's URL or absolute path"));
         }
     }
 

@@ -6,9 +6,14 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.engine.controller.planning.PlanResult;
 import dev.runbook.engine.runtime.plan.PlannedStep;
+import dev.runbook.engine.transport.ChangedHostKeyException;
+import dev.runbook.engine.transport.LoginRejectedException;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.engine.transport.ShellRefusedException;
 import dev.runbook.engine.transport.SudoLogException;
+import dev.runbook.engine.transport.UnknownHostKeyException;
+import dev.runbook.engine.transport.UnusableCredentialsException;
 import dev.runbook.etcd.backup.actions.BackUpFiles;
 import dev.runbook.etcd.backup.catalog.BackupException;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
@@ -16,6 +21,7 @@ import dev.runbook.etcd.cluster.facts.gather.ClusterFactCollector;
 import dev.runbook.etcd.cluster.lineage.ClusterRecord;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.cluster.model.KubeadmFiles;
+import dev.runbook.etcd.cluster.planning.MemberDiagnostics;
 import dev.runbook.etcd.core.identity.Member;
 import dev.runbook.etcd.core.wal.WriteAheadLog;
 import dev.runbook.etcd.history.archive.ClusterArchive;
@@ -30,6 +36,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /** The cluster on the hosts of an inventory. */
 public final class InventoryCluster implements ShippedCluster {
@@ -50,6 +58,11 @@ public final class InventoryCluster implements ShippedCluster {
     private volatile ClusterFacts facts;
     private volatile Map<String, Optional<List<String>>> watched = Map.of();
 
+    /** The reason why each unreachable host was last unreachable. */
+    private final Map<String, NodeUnreachableException> failures = new ConcurrentHashMap<>();
+
+    private boolean hasFoundMember;
+
     public InventoryCluster(
             NodeSet fleet,
             Map<String, List<String>> groups,
@@ -65,7 +78,7 @@ public final class InventoryCluster implements ShippedCluster {
     }
 
     @Override
-    public synchronized Examination examine() throws BackupException {
+    public synchronized Examination examine() throws IOException {
         // The files are read first, so that a change during the examination causes another one.
         watched = readWatchedFiles();
         var reachable = fleet.select(
@@ -80,12 +93,56 @@ public final class InventoryCluster implements ShippedCluster {
                     .ifPresent(member -> members.put(host.host(), new Member(node, member.access(), member.walPath())));
             readChecksums(host.host(), listKeyFiles(host.host())).ifPresent(keys::addAll);
         }
-        return new Examination(facts.findCurrent(), members, keys);
+        hasFoundMember |= !members.isEmpty();
+        var answer = facts.findCurrent();
+        if (answer.listServing().isEmpty()) {
+            throw explainOutage();
+        }
+        return new Examination(answer, members, keys);
+    }
+
+    /** A login that has worked before may be repaired on the host, so only a shipper that never started gives up. */
+    private IOException explainOutage() {
+        var reasons = new LinkedHashMap<String, String>();
+        var causes = new ArrayList<NodeUnreachableException>();
+        var hosts = listMemberHosts();
+        for (var host : hosts) {
+            Optional.ofNullable(failures.get(host)).ifPresent(causes::add);
+            Optional.ofNullable(failures.get(host))
+                    .map(failure -> failure.formatMessageWithoutHost(host))
+                    .or(() -> Optional.ofNullable(facts.hosts().get(host))
+                            .flatMap(MemberDiagnostics::describeUnreachableReason))
+                    .ifPresent(reason -> reasons.merge(reason, host, (earlier, _) -> earlier + ", " + host));
+        }
+        var details = reasons.entrySet().stream()
+                .map(reason -> reason.getValue() + ": " + reason.getKey())
+                .collect(Collectors.joining("; "));
+        if (!hasFoundMember
+                && !causes.isEmpty()
+                && causes.size() == hosts.size()
+                && causes.stream().allMatch(InventoryCluster::needsOperator)) {
+            return new BackupException(details, causes.getFirst().advice());
+        }
+        return new IOException(
+                reasons.isEmpty() ? "no reachable member has a leader" : "no member is serving (" + details + ")");
+    }
+
+    private static boolean needsOperator(NodeUnreachableException failure) {
+        return switch (failure) {
+            case UnusableCredentialsException _, UnknownHostKeyException _, ChangedHostKeyException _ -> true;
+            case ShellRefusedException refused -> refused.concernsPassword();
+            case LoginRejectedException rejected -> rejected.reason() != LoginRejectedException.Reason.BUSY;
+            default -> false;
+        };
+    }
+
+    private List<String> listMemberHosts() {
+        return groups.getOrDefault("etcd", List.copyOf(fleet.nodes().keySet()));
     }
 
     /** Throws if sudo would record the log on every member's host. Those members would only seem to be down. */
     private void requireNoSudoLog(NodeSet reachable) throws BackupException {
-        var hosts = groups.getOrDefault("etcd", List.copyOf(fleet.nodes().keySet()));
+        var hosts = listMemberHosts();
         int refusals = 0;
         for (var host : hosts) {
             try {
@@ -138,8 +195,10 @@ public final class InventoryCluster implements ShippedCluster {
                     checksums.add(checksum.strip());
                 }
             }
+            failures.remove(host);
             return Optional.of(checksums);
         } catch (NodeUnreachableException e) {
+            failures.put(host, e);
             return Optional.empty();
         }
     }
