@@ -97,6 +97,19 @@ class DueHandlersTest extends LocalShellsTestBase {
     }
 
     @Test
+    void takesOverTheHandlerOfAPlanThatWasAppliedAfterAnotherRun() throws Exception {
+        try (var early = prepare(PLAY + CHANGE + STOP)) {
+            succeed(PLAY + STOP);
+            Files.delete(directory.resolve("ready"));
+            assertThat(engine.apply(early, listener).outcome()).isInstanceOf(RunOutcome.StoppedOutcome.class);
+        }
+
+        succeed(PLAY + CHANGE + STOP);
+
+        assertThat(directory.resolve("a.log")).hasContent("reload");
+    }
+
+    @Test
     void dropsTheHandlerOnlyWhereTheRunIsReverted() throws Exception {
         revert(stop(PLAY + CHANGE + STOP), Optional.of("a"));
 

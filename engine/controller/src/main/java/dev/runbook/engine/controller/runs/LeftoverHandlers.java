@@ -23,9 +23,11 @@ import dev.runbook.engine.runtime.plan.Planner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -60,8 +62,13 @@ public final class LeftoverHandlers {
                 .toList());
         var own = new ArrayList<Run>();
         var all = new ArrayList<Run>();
+        var lastSuccess = Instant.EPOCH;
         try {
             for (var id : store.listRuns()) {
+                // An ID has the time of the plan, so a run with a lower ID may still have followed that success.
+                if (store.journalPath(id).toFile().lastModified() < lastSuccess.toEpochMilli()) {
+                    continue;
+                }
                 var events = store.readEventsBeforeCorruption(id);
                 if (events.isEmpty()
                         || !(events.getFirst() instanceof RunEvent.RunBegan began)
@@ -83,11 +90,15 @@ public final class LeftoverHandlers {
                 all.add(run);
                 if (isOwn) {
                     own.add(run);
-                    if (run.hasSucceededEverywhere()) {
-                        break;
+                    if (run.hasSucceededEverywhere() && began.at().isAfter(lastSuccess)) {
+                        lastSuccess = began.at();
                     }
                 }
             }
+            var newestFirst =
+                    Comparator.comparing((Run run) -> run.began().at()).reversed();
+            own.sort(newestFirst);
+            all.sort(newestFirst);
             // A copy of the playbook may manage another site with the same host names, so its success clears no due
             // handler.
             return Stream.concat(listLeftovers(store, own).stream(), listLeftovers(store, all).stream())
