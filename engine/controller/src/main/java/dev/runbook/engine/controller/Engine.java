@@ -37,6 +37,7 @@ import dev.runbook.engine.controller.runs.SupersededRunTracker;
 import dev.runbook.engine.controller.stages.Correction;
 import dev.runbook.engine.controller.stages.ReadGuard;
 import dev.runbook.engine.controller.stages.StageDriver;
+import dev.runbook.engine.controller.stages.StageDrivers;
 import dev.runbook.engine.controller.store.HiddenText;
 import dev.runbook.engine.controller.store.RunIdentityGenerator;
 import dev.runbook.engine.controller.store.RunLock;
@@ -612,8 +613,8 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
         }
         try {
             var driver = hasResults
-                    ? StageDriver.replay(context(), run, run.inventory())
-                    : StageDriver.reloadSavedPlan(context(), run);
+                    ? StageDrivers.replay(context(), run, run.inventory())
+                    : StageDrivers.reloadSavedPlan(context(), run);
             run.setSecrets(run.secrets().with(driver.secrets()));
             return driver;
         } catch (ReplayException e) {

@@ -5,7 +5,6 @@ import dev.runbook.api.step.ControllerFileAccess;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.context.EngineContext;
-import dev.runbook.engine.controller.facts.HostFactGatherer;
 import dev.runbook.engine.controller.runs.PreviousRun;
 import dev.runbook.engine.controller.runs.ReplayException;
 import dev.runbook.engine.controller.runs.ResumeOptions;
@@ -237,7 +236,7 @@ public final class Correction {
     /** Notes a file that has no hash in the record, because the file was missing, or only the failed task has read it. */
     private void findNewFile(RunbookLoadRequest inventory) {
         try {
-            StageDriver.replay(engine, run, inventory, path -> {
+            StageDrivers.replay(engine, run, inventory, path -> {
                         if (!recorded.files.containsKey(path.toString()) && isWrittenAfterStop(path)) {
                             changes.add(path.toString());
                             // With that file, the interpreter would go on to tasks that the operator has not confirmed.
@@ -425,8 +424,7 @@ public final class Correction {
             reads = results.listReads();
             return Optional.of(new Preview(plan.get(), List.copyOf(later), work.describeDifferences(_ -> true)));
         } catch (PlaybookHostReader.UnreadableHostException e) {
-            throw new ReplayException(
-                    StageDriver.toCause(e.problems).orElseThrow().describe());
+            throw new ReplayException(StopCauses.describeFirstError(e.problems));
         }
     }
 
@@ -457,7 +455,7 @@ public final class Correction {
         return switch (progress) {
             case Progress.Stage stage -> stage;
             case Progress.Failure failure ->
-                throw new ReplayException(StageDriver.toCause(failure.problems())
+                throw new ReplayException(StopCauses.fromFirstError(failure.problems())
                         .map(RunEvent.StopCause.TaskFailed::describe)
                         .orElse("the playbook still fails"));
             case Progress.EscalationNeeded() ->
@@ -475,15 +473,7 @@ public final class Correction {
 
     private StageDriver createDriver(ResultsFile results) {
         var loaded = RunSources.requireValid(new RunbookLoader(engine.catalog()).load(request));
-        return new StageDriver(
-                engine,
-                request,
-                loaded,
-                sources.run(),
-                new HostFactGatherer(),
-                false,
-                results,
-                sources.toInheritedHandlers());
+        return StageDrivers.create(engine, request, loaded, sources, results);
     }
 
     /** Appends the header after the entries that the journal refers to. */

@@ -170,7 +170,7 @@ final class Evaluation implements AutoCloseable {
 
     /** A new error, such as a missing vault password, explains the difference best. */
     private static ReplayException describeDifference(Progress current) {
-        return StageDriver.toCause(current instanceof Progress.Failure failure ? failure.problems() : List.of())
+        return StopCauses.fromFirstError(current instanceof Progress.Failure failure ? failure.problems() : List.of())
                 .map(cause -> new ReplayException(cause.describe()))
                 .orElseGet(ReplayException::forDifferentTasks);
     }

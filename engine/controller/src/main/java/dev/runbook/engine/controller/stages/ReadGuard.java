@@ -177,8 +177,7 @@ public final class ReadGuard {
             }
             return refusal;
         } catch (PlaybookHostReader.UnreadableHostException e) {
-            return Optional.of(new PlanChange(
-                    "localhost", StageDriver.toCause(e.problems).orElseThrow().describe()));
+            return Optional.of(new PlanChange("localhost", StopCauses.describeFirstError(e.problems)));
         } catch (IOException | UncheckedIOException e) {
             return refuseWithoutRead("localhost", "cannot use the recorded reads: " + e.getMessage(), state, options);
         }

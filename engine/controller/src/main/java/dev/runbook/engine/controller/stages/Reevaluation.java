@@ -118,7 +118,7 @@ record Reevaluation(
     }
 
     static Optional<PlanChange> describeError(List<Problem> problems) {
-        return StageDriver.toCause(problems)
+        return StopCauses.fromFirstError(problems)
                 .map(cause -> new PlanChange(
                         cause.host().orElse("localhost"), "a task has begun to fail (" + cause.describe() + ")"));
     }

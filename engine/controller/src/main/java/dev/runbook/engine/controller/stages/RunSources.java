@@ -205,8 +205,7 @@ record RunSources(
         return switch (result) {
             case RunbookLoadResult.LoadedRunbook valid -> valid;
             case RunbookLoadResult.LoadFailure failed ->
-                throw new ReplayException(
-                        StageDriver.toCause(failed.problems()).orElseThrow().describe());
+                throw new ReplayException(StopCauses.describeFirstError(failed.problems()));
         };
     }
 }

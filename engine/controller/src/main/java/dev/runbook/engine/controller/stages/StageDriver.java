@@ -1,6 +1,5 @@
 package dev.runbook.engine.controller.stages;
 
-import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SuggestedCommand;
@@ -9,23 +8,18 @@ import dev.runbook.engine.controller.caller.RunListener;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.context.EngineContext;
 import dev.runbook.engine.controller.facts.HostFactGatherer;
-import dev.runbook.engine.controller.runs.PreviousRun;
-import dev.runbook.engine.controller.runs.RecordedArguments;
 import dev.runbook.engine.controller.runs.ReplayException;
 import dev.runbook.engine.controller.runs.ResumeOptions;
 import dev.runbook.engine.controller.runs.RunSecrets;
+import dev.runbook.engine.controller.stages.StagePlanner.RejectedStageException;
 import dev.runbook.engine.controller.store.HiddenText;
 import dev.runbook.engine.formats.text.Secrets;
 import dev.runbook.engine.interpreter.Interpreter;
 import dev.runbook.engine.interpreter.stage.Forecast;
-import dev.runbook.engine.interpreter.stage.HostReader;
 import dev.runbook.engine.interpreter.stage.InheritedHandlers;
 import dev.runbook.engine.interpreter.stage.Progress;
-import dev.runbook.engine.interpreter.stage.StepResult;
-import dev.runbook.engine.language.AllowedProblems;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.RunbookLoadResult;
-import dev.runbook.engine.language.StepWhenCondition.TaskCondition;
 import dev.runbook.engine.language.inventory.SecretResolver;
 import dev.runbook.engine.runtime.execute.RunCancellationSignal;
 import dev.runbook.engine.runtime.execute.RunOutcome;
@@ -37,7 +31,6 @@ import dev.runbook.engine.runtime.journal.RollbackObstacle;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunEvent.StopCause;
 import dev.runbook.engine.runtime.journal.RunState;
-import dev.runbook.engine.runtime.journal.StepVerdict;
 import dev.runbook.engine.runtime.journal.SupplementaryPlanData;
 import dev.runbook.engine.runtime.journal.TaskRecord;
 import dev.runbook.engine.runtime.plan.Plan;
@@ -49,7 +42,6 @@ import dev.runbook.engine.transport.LocalFileReader;
 import dev.runbook.engine.transport.NodeSet;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -67,7 +59,6 @@ import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import tools.jackson.core.JacksonException;
 
 /** Connects the interpreter to the executor. Gives the interpreter the results of each stage, and plans the next stage. */
 public final class StageDriver implements StageSource, AutoCloseable {
@@ -79,14 +70,14 @@ public final class StageDriver implements StageSource, AutoCloseable {
     private final RunbookLoadResult.LoadedRunbook loaded;
     private final Map<String, String> factsAtLoad;
 
+    private final LaterStageFacts laterFacts;
     private final PlaybookHostReader reader;
     private final Set<Problem> reportedWarnings = new HashSet<>();
     private RunIdentity run;
     private ResultsFile results;
     private FirstStageReader firstReader;
     private Forecast forecast = Forecast.NONE;
-    private Optional<StagePlanner.PlannedStage> firstPlan = Optional.empty();
-    private List<LocalFileReader.Digest> uploads = List.of();
+    private Optional<FirstStage> first = Optional.empty();
     private boolean hasWaited;
     private final InheritedHandlers inherited;
     private ResumeOptions options;
@@ -103,13 +94,9 @@ public final class StageDriver implements StageSource, AutoCloseable {
     private Consumer<List<Problem>> warnings = _ -> {};
     private Secrets secrets;
     private SupplementaryPlanData supplement = SupplementaryPlanData.NONE;
-    private Optional<RunSources> sources = Optional.empty();
 
     /** The correction with which a stopped run continues, until its first stage has been planned. */
     private Optional<Correction> pendingCorrection = Optional.empty();
-
-    /** The facts that do not change while the connections are open. Empty until a stage has gathered them. */
-    private Optional<Facts> logins = Optional.empty();
 
     public StageDriver(
             EngineContext engine,
@@ -131,6 +118,7 @@ public final class StageDriver implements StageSource, AutoCloseable {
         this.loaded = loaded;
         this.run = run;
         this.results = results;
+        laterFacts = new LaterStageFacts(engine, loaded);
         factsAtLoad = facts.copyOutputs();
         secrets = Secrets.of(loaded.inputs());
         reader = new PlaybookHostReader(
@@ -161,82 +149,11 @@ public final class StageDriver implements StageSource, AutoCloseable {
                 correction);
     }
 
-    /**
-     * Brings a new interpreter to the point that the journal of a run records. Contacts no host.
-     *
-     * @param inventory provides the inventories and the passwords
-     * @throws ReplayException if the results are missing or the sources have changed
-     */
-    public static StageDriver replay(EngineContext engine, PreviousRun run, RunbookLoadRequest inventory) {
-        return replay(engine, run, inventory, _ -> {});
+    void setSavedSources(RunSources saved) {
+        savedSources = Optional.of(saved);
     }
 
-    /** Also passes the paths of {@link HostReader#noteSource} to a listener. */
-    static StageDriver replay(
-            EngineContext engine, PreviousRun run, RunbookLoadRequest inventory, Consumer<Path> sourceListener) {
-        var path = engine.store().resultsPath(run.runId());
-        if (!Files.exists(path)) {
-            throw new ReplayException("the results of the earlier tasks are not on this machine");
-        }
-        Runnable release = () -> {};
-        try {
-            var results = ResultsFile.open(path);
-            release = results::close;
-            results.setSourceListener(sourceListener);
-            results.replayUpTo(run.state().resultsLength());
-            var sources = Correction.readSources(
-                    results, Correction.findHeader(results, run.state().resultsLength()));
-            var request = sources.toRequest(inventory, run.secrets());
-            var driver = new StageDriver(
-                    engine,
-                    request,
-                    sources.load(engine.catalog(), request),
-                    sources.run(),
-                    new HostFactGatherer(),
-                    false,
-                    results,
-                    sources.toInheritedHandlers());
-            release = driver::close;
-            driver.rewindTo(run.state());
-            release = () -> {};
-            return driver;
-        } catch (IOException | UncheckedIOException e) {
-            throw new ReplayException("cannot read " + path + ": " + e.getMessage());
-        } catch (JacksonException e) {
-            // The message of the parser may quote a secret.
-            throw new ReplayException("another version of runbook has written " + path);
-        } finally {
-            release.run();
-        }
-    }
-
-    /**
-     * Returns a driver that repeats the reads of a saved plan. The run has one stage, and asks for no other.
-     *
-     * @throws ReplayException if the sources are missing or have changed
-     */
-    public static StageDriver reloadSavedPlan(EngineContext engine, PreviousRun run) {
-        try {
-            var sources = ReadGuard.readSources(engine.store(), run.runId())
-                    .orElseThrow(() -> new ReplayException("this machine has no record of the tasks of the run"));
-            var request = sources.toRequest(run.inventory(), run.secrets());
-            var driver = new StageDriver(
-                    engine,
-                    request,
-                    sources.load(engine.catalog(), request),
-                    sources.run(),
-                    new HostFactGatherer(),
-                    false,
-                    new ResultsFile(),
-                    sources.toInheritedHandlers());
-            driver.savedSources = Optional.of(sources);
-            return driver;
-        } catch (IOException | UncheckedIOException | JacksonException _) {
-            throw new ReplayException("cannot read " + engine.store().readsPath(run.runId()));
-        }
-    }
-
-    private void rewindTo(RunState state) {
+    void rewindTo(RunState state) {
         evaluation.close();
         results.replayUpTo(state.resultsLength());
         int start = Correction.findHeader(results, state.resultsLength());
@@ -260,9 +177,8 @@ public final class StageDriver implements StageSource, AutoCloseable {
         try {
             return planStage(stage, RollbackObstacle.find(state).isPresent(), Set.of())
                     .plan();
-        } catch (StagePlanner.RejectedStageException e) {
-            throw new ReplayException(
-                    secrets().mask(toCause(e.problems).orElseThrow().describe()));
+        } catch (RejectedStageException e) {
+            throw new ReplayException(secrets().mask(StopCauses.describeFirstError(e.problems)));
         } catch (UsageException e) {
             throw new ReplayException(String.valueOf(e.getMessage()));
         }
@@ -321,62 +237,23 @@ public final class StageDriver implements StageSource, AutoCloseable {
     public void acceptFirstStage(
             Progress.Stage stage, StagePlanner.PlannedStage planned, List<LocalFileReader.Digest> files) {
         run = planned.plan().run();
-        firstPlan = Optional.of(planned);
-        uploads = files;
-        recordFirstStage(stage);
+        recordFirstStage(stage, planned, files);
         reportedWarnings.addAll(planned.plan().warnings());
-        rememberLogins(planned.plan().facts());
+        laterFacts.rememberLogins(planned.plan().facts());
     }
 
-    private void recordFirstStage(Progress.Stage stage) {
+    private void recordFirstStage(
+            Progress.Stage stage, StagePlanner.PlannedStage planned, List<LocalFileReader.Digest> uploads) {
         var sourceFiles = new ArrayList<>(stage.runbook().runbook().includedFiles());
         sourceFiles.addAll(forecast.sources());
-        var taskNames = new TreeMap<String, String>();
-        for (var step : forecast.steps()) {
-            if (step.when().orElse(null) instanceof TaskCondition condition) {
-                condition
-                        .origin()
-                        .ifPresent(origin ->
-                                taskNames.put(Work.toTaskKey(origin.location(), origin.name()), origin.name()));
-            }
-        }
-        sources = Optional.of(describeSources(sourceFiles, taskNames));
-        evaluation.recordPlan(stage, firstPlan.orElseThrow());
+        var sources = describeSources(sourceFiles, FirstStage.listTaskNames(forecast));
+        first = Optional.of(new FirstStage(stage, forecast, planned, uploads, sources, firstReader));
+        evaluation.recordPlan(stage, planned);
     }
 
-    /** Returns what a saved plan needs in order to repeat its reads. Any variable may be a secret, so only declared inputs are stored. */
+    /** See {@link FirstStage#save}. */
     public SavedEvaluation saveEvaluation() {
-        var origin = sources.orElseThrow();
-        var given = origin.values().stream()
-                .filter(value -> !value.equals(Interpreter.ESCALATION))
-                .toList();
-        var shown = RecordedArguments.of(request, loaded).listInputs();
-        var arguments = given.stream()
-                .filter(value -> value.text().startsWith("@")
-                        ? !origin.hasUnreadableFile()
-                        : shown.contains(value) || AllowedProblems.isForEngine(value, request.environment()))
-                .map(RunbookLoadRequest.InputArgument::text)
-                .toList();
-        var constants = new TreeMap<>(firstReader.answers().constants());
-        var environment = constants.keySet().stream()
-                .filter(key -> key.startsWith(HostReader.ENVIRONMENT)
-                        && !constants.getOrDefault(key, List.of()).isEmpty())
-                .map(key -> key.substring(HostReader.ENVIRONMENT.length()))
-                .toList();
-        environment.forEach(name -> constants.remove(HostReader.ENVIRONMENT + name));
-        return new SavedEvaluation(
-                origin.workingDirectory(),
-                origin.runbook(),
-                arguments,
-                arguments.size() < given.size(),
-                environment,
-                origin.unreachable(),
-                constants,
-                Decisions.of((Progress.Stage) evaluation.progress(), forecast, Optional.empty())
-                        .all(),
-                uploads,
-                factsAtLoad,
-                firstReader.hasUnstableRead());
+        return first.orElseThrow().save(request, loaded, factsAtLoad);
     }
 
     /** Makes {@link #begin} repeat the reads of the first stage. */
@@ -391,11 +268,11 @@ public final class StageDriver implements StageSource, AutoCloseable {
 
     /** Repeats the reads of the first stage, and compares the decisions. Removes the secrets from the nodes. */
     public Optional<PlanChange> findChange() {
-        if (sources.orElseThrow().hasUnreadableFile()) {
+        if (hasUnreadableSource()) {
             return compareReads();
         }
         try (var now = evaluateAgain()) {
-            return findChange(now);
+            return first.orElseThrow().findChange(now, evaluation.secrets());
         }
     }
 
@@ -419,31 +296,14 @@ public final class StageDriver implements StageSource, AutoCloseable {
                 .evaluate(Answers.ofConstants(firstReader.answers().constants()));
     }
 
-    private Optional<PlanChange> findChange(Reevaluation.Result now) {
-        var first = (Progress.Stage) evaluation.progress();
-        return now.findChangeFrom(
-                        Decisions.of(
-                                first,
-                                forecast,
-                                Optional.of(evaluation.secrets().values())),
-                        /* includesSecrets= */ true)
-                .or(() -> SavedDecisions.findChangedUpload(uploads))
-                // A forecast does not show every effect of an edit.
-                .or(() -> first.isLast()
-                        ? Optional.empty()
-                        : sources.orElseThrow()
-                                .findEditedFile()
-                                .map(file -> new PlanChange("localhost", file + " has changed")));
-    }
-
     /** If the decisions still hold, continues with the new evaluation, so that the later stages use the new values. */
     private void repeatReads() {
-        if (sources.orElseThrow().hasUnreadableFile()) {
+        if (hasUnreadableSource()) {
             changeDuringWait = compareReads();
             return;
         }
         var now = evaluateAgain();
-        changeDuringWait = findChange(now);
+        changeDuringWait = first.orElseThrow().findChange(now, evaluation.secrets());
         if (changeDuringWait.isPresent()) {
             now.close();
             return;
@@ -453,7 +313,8 @@ public final class StageDriver implements StageSource, AutoCloseable {
         results = now.results();
         firstReader = now.reader();
         forecast = now.forecast();
-        recordFirstStage(now.stage());
+        recordFirstStage(
+                now.stage(), first.orElseThrow().planned(), first.orElseThrow().uploads());
     }
 
     public void setResumeOptions(ResumeOptions given) {
@@ -461,8 +322,11 @@ public final class StageDriver implements StageSource, AutoCloseable {
     }
 
     private boolean canRepeatReads() {
-        return !fleet.isSimulated()
-                && sources.filter(RunSources::hasUnreadableFile).isEmpty();
+        return !fleet.isSimulated() && !hasUnreadableSource();
+    }
+
+    private boolean hasUnreadableSource() {
+        return first.isPresent() && first.get().sources().hasUnreadableFile();
     }
 
     private ReadGuard createReadGuard() {
@@ -516,7 +380,7 @@ public final class StageDriver implements StageSource, AutoCloseable {
     }
 
     /** Creates the results file in the directory of the run, and returns the first stage for the executor. */
-    public NextStage begin(Plan first) throws IOException {
+    public NextStage begin(Plan plan) throws IOException {
         if (hasWaited && !fleet.isSimulated()) {
             try {
                 repeatReads();
@@ -525,12 +389,15 @@ public final class StageDriver implements StageSource, AutoCloseable {
             }
         }
         firstReader.setInFirstStage(false);
-        results.create(engine.store().resultsPath(run.id()), SOURCES, sources.orElseThrow());
+        results.create(
+                engine.store().resultsPath(run.id()),
+                SOURCES,
+                first.orElseThrow().sources());
         goesForward = true;
         if (!firstReader.answers().reads().isEmpty() && canRepeatReads()) {
             createReadGuard().recordStart();
         }
-        return toNextStage((Progress.Stage) evaluation.progress(), first);
+        return toNextStage((Progress.Stage) evaluation.progress(), plan);
     }
 
     @Override
@@ -573,7 +440,7 @@ public final class StageDriver implements StageSource, AutoCloseable {
         } catch (ReplayException e) {
             return new Unavailable(String.valueOf(e.getMessage()));
         } catch (PlaybookHostReader.UnreadableHostException e) {
-            return new Unavailable(toCause(e.problems).orElseThrow().describe());
+            return new Unavailable(StopCauses.describeFirstError(e.problems));
         } catch (UncheckedIOException e) {
             return new Unavailable(
                     "cannot store the results in " + engine.store().resultsPath(run.id()) + ": "
@@ -596,7 +463,8 @@ public final class StageDriver implements StageSource, AutoCloseable {
         var entries = new ArrayList<StageOutcome.Entry>();
         var lost = new TreeMap<Integer, Set<String>>();
         if (!ended.unavailableHosts().isEmpty() && ended.failure().isEmpty()) {
-            addResultsOfUnavailableHosts(ended.unavailableHosts(), entries);
+            StageOutcome.addResultsOfUnavailableHosts(
+                    ((Progress.Stage) evaluation.progress()).runbook(), ended.unavailableHosts(), entries);
         }
         for (var placement : evaluation.newestPlacements()) {
             var result = StageOutcome.findResult(placement, state, ended);
@@ -669,23 +537,6 @@ public final class StageDriver implements StageSource, AutoCloseable {
         return Optional.empty();
     }
 
-    /** A cleanup stage goes on without the hosts that are lost. Its tasks count as failed for those hosts. */
-    private void addResultsOfUnavailableHosts(Set<String> unavailable, List<StageOutcome.Entry> entries) {
-        var stage = ((Progress.Stage) evaluation.progress()).runbook();
-        for (var step : stage.selectedSteps()) {
-            for (var host : stage.selectHostsOf(step)) {
-                if (unavailable.contains(host.name())
-                        || unavailable.contains(
-                                stage.findDelegateHost(step).orElse(host).name())) {
-                    entries.add(new StageOutcome.Entry(
-                            new StepResult.Key(step.index(), host.name()),
-                            StageOutcome.createFailure(
-                                    OperationFailure.of("the host is unreachable"), Optional.empty())));
-                }
-            }
-        }
-    }
-
     private Answer planOrFail(Progress progress, RunState state, StageResults ended) {
         if (progress instanceof Progress.Failure failure) {
             return toFailure(failure, failure.problems(), state, ended);
@@ -703,7 +554,7 @@ public final class StageDriver implements StageSource, AutoCloseable {
             reportNewWarnings(planned.plan().warnings());
 
             return toNextStage(stage, moveHiddenText(planned.plan()));
-        } catch (StagePlanner.RejectedStageException e) {
+        } catch (RejectedStageException e) {
             problems = e.problems;
         } catch (UsageException e) {
             problems = List.of(Problem.onCommandLine("usage-error", String.valueOf(e.getMessage()), ""));
@@ -712,13 +563,13 @@ public final class StageDriver implements StageSource, AutoCloseable {
     }
 
     /** The preview of a correction could only assume the results on which a finished task may depend. */
-    private void requireNoConflicts(Progress.Stage stage) throws StagePlanner.RejectedStageException {
+    private void requireNoConflicts(Progress.Stage stage) throws RejectedStageException {
         if (stage.isCleanup()) {
             return;
         }
         var conflicts = evaluation.finishedWork().describeConflicts(stage.isLast());
         if (conflicts.isPresent()) {
-            throw new StagePlanner.RejectedStageException(
+            throw new RejectedStageException(
                     List.of(
                             Problem.onCommandLine(
                                     "stopped-run",
@@ -727,7 +578,7 @@ public final class StageDriver implements StageSource, AutoCloseable {
         }
         var risks = evaluation.finishedWork().describeRisks(options);
         if (risks.isPresent()) {
-            throw new StagePlanner.RejectedStageException(List.of(risks.get()));
+            throw new RejectedStageException(List.of(risks.get()));
         }
     }
 
@@ -743,9 +594,8 @@ public final class StageDriver implements StageSource, AutoCloseable {
     }
 
     private StagePlanner.PlannedStage planStage(Progress.Stage stage, boolean hasObstacle, Set<String> unavailable)
-            throws StagePlanner.RejectedStageException, UsageException {
+            throws RejectedStageException, UsageException {
         var steps = stage.runbook();
-        requireHostsOfRun(steps);
         // An earlier stage may have written files on the controller, so nothing that was read from them is reused.
         var files = new LocalFileReader(
                 request.environment().remote(), request.environment().workingDirectory());
@@ -754,7 +604,7 @@ public final class StageDriver implements StageSource, AutoCloseable {
                 .plan(
                         steps,
                         StageContext.of(evaluation.earlierStages(), hasObstacle, stage),
-                        gatherFacts(steps, unavailable),
+                        laterFacts.gather(steps, fleet, unavailable),
                         List.of());
         var names = new ArrayList<>(
                 RunSecrets.of(planned.plan(), SupplementaryPlanData.NONE).listSecretNames());
@@ -763,49 +613,13 @@ public final class StageDriver implements StageSource, AutoCloseable {
         var problems = new ArrayList<>(new SessionCheck(fleet).findRefusals(planned.plan()));
         secrets = resolver.resolve(names, problems::add);
         if (!problems.isEmpty()) {
-            throw new StagePlanner.RejectedStageException(problems);
+            throw new RejectedStageException(problems);
         }
         LOG.debug(
                 "planned stage {} with {} steps",
                 stage.number(),
                 planned.plan().steps().size());
         return planned;
-    }
-
-    /** The planner would leave out a host without facts, so a mistake of the forecast must not get that far. */
-    private void requireHostsOfRun(RunbookLoadResult.LoadedRunbook steps) throws StagePlanner.RejectedStageException {
-        for (var host : StagePlanner.findTargetHosts(steps)) {
-            if (!fleet.nodes().containsKey(host.name()) && !loaded.unreachable().contains(host.name())) {
-                throw new StagePlanner.RejectedStageException(List.of(Problem.onHost(
-                        host.name(),
-                        "unknown-host",
-                        "a task needs this host, but the confirmed plan does not include it",
-                        "add a task for this host that depends on no result, such as `ping`")));
-            }
-        }
-    }
-
-    /** Returns fresh facts of the plugins that the steps require. If the steps require none, no host is queried. */
-    private Facts gatherFacts(RunbookLoadResult.LoadedRunbook steps, Set<String> unavailable)
-            throws StagePlanner.RejectedStageException {
-        if (logins.isPresent()
-                && StagePlanner.findRequiredProviders(engine.catalog(), steps).isEmpty()) {
-            return logins.get();
-        }
-        var available = fleet.select(host -> !unavailable.contains(host));
-        var gathered = StagePlanner.gatherFacts(engine.catalog(), engine.clock(), available, steps, _ -> {});
-        if (!gathered.unreachable().isEmpty()) {
-            throw new StagePlanner.RejectedStageException(gathered.unreachable());
-        }
-        var facts = gathered.facts().withUnreachableHosts(loaded.unreachable());
-        if (unavailable.isEmpty()) {
-            rememberLogins(facts);
-        }
-        return facts;
-    }
-
-    private void rememberLogins(Facts facts) {
-        logins = Optional.of(new Facts(facts.hosts(), facts.groups()).withUnreachableHosts(facts.unreachable()));
     }
 
     private void reportNewWarnings(List<Problem> problems) {
@@ -859,8 +673,8 @@ public final class StageDriver implements StageSource, AutoCloseable {
         var verdicts = evaluation.takeVerdicts();
         Optional<StopCause> cause = Optional.empty();
         if (ended.failure().isEmpty()) {
-            cause = findFailedAction(verdicts, problems, state, ended)
-                    .or(() -> toCause(problems)
+            cause = StopCauses.findFailedAction(verdicts, problems, state, ended, secrets())
+                    .or(() -> StopCauses.fromFirstError(problems)
                             .map(found -> new StopCause.TaskFailed(
                                     found.location(),
                                     found.host().or(failure::host),
@@ -878,52 +692,6 @@ public final class StageDriver implements StageSource, AutoCloseable {
                         failure.isRetriable(),
                         dueHandlers,
                         takeTasks(/* isPlanned= */ false)));
-    }
-
-    /** Returns the failed action behind a verdict, which has more details than the problem of the interpreter. */
-    private Optional<StopCause> findFailedAction(
-            List<StepVerdict> verdicts, List<Problem> problems, RunState state, StageResults ended) {
-        for (var verdict : verdicts) {
-            var step = state.plan().orElseThrow().steps().get(verdict.step());
-            var actionResults = ended.resultsOf(verdict.step(), verdict.host());
-            for (int index = 0; index < actionResults.size(); index++) {
-                var failure = actionResults.get(index).findFailure();
-                if (verdict.status() == StepVerdict.Status.FAILED && failure.isPresent()) {
-                    return Optional.of(new StopCause.ActionFailed(
-                            step.index(),
-                            step.name(),
-                            verdict.host(),
-                            step.actionsOn(verdict.host()).get(index).describe(),
-                            addExhaustedRetries(failure.get(), problems)));
-                }
-            }
-        }
-        return Optional.empty();
-    }
-
-    /** Only the interpreter knows that a failed command was the last attempt, and which condition it has not met. */
-    private OperationFailure addExhaustedRetries(OperationFailure failure, List<Problem> problems) {
-        for (var problem : problems) {
-            if (failure.exitCode().isPresent() && problem.summary().endsWith(" attempts: " + failure.summary())) {
-                return failure.withSummary(secrets().mask(problem.summary()));
-            }
-        }
-        return failure;
-    }
-
-    /** Returns the first error without its source line, which can hold a secret. */
-    static Optional<StopCause.TaskFailed> toCause(List<Problem> problems) {
-        return problems.stream().filter(Problem::isError).findFirst().map(error -> {
-            var reason = error.summary() + (error.next().isEmpty() ? "" : "; " + error.next());
-            return switch (error.where()) {
-                case Problem.ProblemLocation.FileLocation(var position) ->
-                    new StopCause.TaskFailed(position.toString(), Optional.empty(), reason);
-                case Problem.ProblemLocation.HostLocation(var host, var _) ->
-                    new StopCause.TaskFailed("", Optional.of(host), reason);
-                case Problem.ProblemLocation.CommandLineLocation() ->
-                    new StopCause.TaskFailed("", Optional.empty(), reason);
-            };
-        });
     }
 
     @Override

@@ -6,6 +6,7 @@ import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.engine.interpreter.stage.StepResult;
+import dev.runbook.engine.language.RunbookLoadResult;
 import dev.runbook.engine.runtime.execute.StageResults;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState;
@@ -15,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The results of a stage in the terms of the interpreter, as the results file stores them.
@@ -137,5 +139,21 @@ record StageOutcome(Kind kind, List<Entry> entries, Map<String, List<String>> du
                         Optional.empty(),
                         Optional.of(new CommandResult(code, "", "", false)),
                         result.outputs());
+    }
+
+    /** A cleanup stage goes on without the hosts that are lost. Its tasks count as failed for those hosts. */
+    static void addResultsOfUnavailableHosts(
+            RunbookLoadResult.LoadedRunbook stage, Set<String> unavailable, List<Entry> entries) {
+        for (var step : stage.selectedSteps()) {
+            for (var host : stage.selectHostsOf(step)) {
+                if (unavailable.contains(host.name())
+                        || unavailable.contains(
+                                stage.findDelegateHost(step).orElse(host).name())) {
+                    entries.add(new Entry(
+                            new StepResult.Key(step.index(), host.name()),
+                            createFailure(OperationFailure.of("the host is unreachable"), Optional.empty())));
+                }
+            }
+        }
     }
 }
