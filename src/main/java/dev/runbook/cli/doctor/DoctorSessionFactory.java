@@ -84,7 +84,8 @@ final class DoctorSessionFactory {
                 Invocation.current(),
                 sshOptions,
                 SudoPasswordProvider.determineSudoPasswordStatus(connections) == SudoPasswordAvailability.GIVEN,
-                hosts);
+                hosts,
+                List.of());
         var table = new HostTable(terminal, nodes, clock, showsProgress);
         return Optional.of(new DoctorSession(hosts, collector, connector, commands, table));
     }

@@ -4,6 +4,7 @@ import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.engine.formats.text.Durations;
 import dev.runbook.etcd.cluster.snapshot.SnapshotDiffJsonOutput;
+import dev.runbook.etcd.cluster.snapshot.SnapshotValueReader;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.objects.KeyChange;
 import dev.runbook.etcd.core.objects.KeyChange.ChangeType;
@@ -54,7 +55,7 @@ public final class SnapshotDiffPrinter implements Consumer<KeyChange> {
             List<String> failIfLost)
             throws InvalidSnapshotException {
         this.snapshot = snapshot;
-        this.sideEffects = new RestoreSideEffectFinder(snapshot);
+        this.sideEffects = new RestoreSideEffectFinder(snapshot, SnapshotValueReader.LOCAL);
         this.terminal = terminal;
         this.summary = summary;
         this.objects = objects;

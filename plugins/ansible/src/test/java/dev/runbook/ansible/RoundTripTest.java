@@ -7,6 +7,7 @@ import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.interpreter.Interpreter;
 import dev.runbook.engine.interpreter.stage.HostReader;
+import dev.runbook.engine.interpreter.stage.InheritedHandlers;
 import dev.runbook.engine.interpreter.stage.Progress;
 import dev.runbook.engine.interpreter.stage.StepResult;
 import dev.runbook.engine.language.RunbookLoadRequest;
@@ -106,7 +107,7 @@ class RoundTripTest {
         var loaded = (RunbookLoadResult.LoadedRunbook) new RunbookLoader(CATALOG).load(request);
         var hosts = new Hosts();
         var run = new RunIdentity("run", "token", Instant.EPOCH, directory);
-        try (var interpreter = new Interpreter(CATALOG, request, loaded, hosts, run)) {
+        try (var interpreter = new Interpreter(CATALOG, request, loaded, hosts, run, new InheritedHandlers(Map.of()))) {
             var progress = interpreter.start();
             while (progress instanceof Progress.Stage stage && !stage.isLast()) {
                 hosts.waits.add("stage");

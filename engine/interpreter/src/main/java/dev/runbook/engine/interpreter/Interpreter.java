@@ -43,16 +43,6 @@ public final class Interpreter implements AutoCloseable {
 
     private volatile IntConsumer taskListener = _ -> {};
 
-    /** Creates an interpreter for a runbook that has been loaded from the given request. */
-    public Interpreter(
-            Catalog catalog,
-            RunbookLoadRequest request,
-            RunbookLoadResult.LoadedRunbook loaded,
-            HostReader reader,
-            RunIdentity run) {
-        this(catalog, request, loaded, reader, run, new InheritedHandlers(Map.of()));
-    }
-
     /** Creates an interpreter that also runs the handlers that earlier runs have left due. */
     public Interpreter(
             Catalog catalog,

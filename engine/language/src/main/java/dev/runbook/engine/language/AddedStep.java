@@ -38,10 +38,6 @@ public record AddedStep(
         this(origin, name, type, parameters, Optional.empty(), false);
     }
 
-    public AddedStep(Step origin, String name, String type) {
-        this(origin, name, type, Map.of());
-    }
-
     public AddedStep onHosts(String pattern) {
         return new AddedStep(origin, name, type, parameters, Optional.of(pattern), ifPresent);
     }

@@ -165,7 +165,7 @@ public final class HostFactGatherer {
     /** Adds another read on which the plan rests. */
     public void addCheck(String host, RunCommandAction command, String stdout) {
         otherChecks.add(new SupplementaryPlanData.RecordedProbeResult(
-                command.describe(), host, command, Map.of("stdout", Sha256.hashText(stdout))));
+                command.describe(), host, command, Map.of("stdout", Sha256.hashText(stdout)), Optional.empty()));
     }
 
     /** Returns the checks that notice a change of the facts before the plan is applied. */
@@ -184,7 +184,8 @@ public final class HostFactGatherer {
                                 Sha256.hashText(output.getValue()
                                         .lines()
                                         .filter(STABLE_LINE.asPredicate())
-                                        .collect(Collectors.joining("\n"))))));
+                                        .collect(Collectors.joining("\n")))),
+                        Optional.empty()));
     }
 
     public static boolean checksHostFacts(SupplementaryPlanData.RecordedProbeResult check) {

@@ -6,6 +6,7 @@ import dev.runbook.engine.controller.facts.HostFactGatherer;
 import dev.runbook.engine.controller.stages.PlaybookHostReader;
 import dev.runbook.engine.formats.text.Secrets;
 import dev.runbook.engine.interpreter.Interpreter;
+import dev.runbook.engine.interpreter.stage.InheritedHandlers;
 import dev.runbook.engine.interpreter.stage.Progress;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.RunbookLoader;
@@ -17,6 +18,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -44,7 +46,8 @@ public record RunbookValidator(Catalog catalog) {
             var run = new RunIdentity("validate", "", Instant.EPOCH, Path.of(""));
             var found = new ArrayList<Problem>();
             try (var reader = new PlaybookHostReader(Optional.empty(), new HostFactGatherer(), secrets, false);
-                    var interpreter = new Interpreter(catalog, request, loaded, reader, run)) {
+                    var interpreter =
+                            new Interpreter(catalog, request, loaded, reader, run, new InheritedHandlers(Map.of()))) {
                 switch (interpreter.start()) {
                     case Progress.Stage first -> {
                         var steps = new ArrayList<>(first.runbook().runbook().steps());

@@ -8,6 +8,7 @@ import dev.runbook.api.step.RunIdentity;
 import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.engine.interpreter.Interpreter;
+import dev.runbook.engine.interpreter.stage.InheritedHandlers;
 import dev.runbook.engine.interpreter.stage.Progress;
 import dev.runbook.engine.interpreter.stage.StepResult;
 import dev.runbook.engine.language.RunbookLoadRequest;
@@ -74,7 +75,8 @@ final class InterpreterTranscript {
     }
 
     private void forecast(RunbookLoadRequest request, RunbookLoadResult.LoadedRunbook loaded) {
-        try (var interpreter = new Interpreter(catalog, request, loaded, new UnknownHosts(), run)) {
+        try (var interpreter =
+                new Interpreter(catalog, request, loaded, new UnknownHosts(), run, new InheritedHandlers(Map.of()))) {
             var forecast = interpreter.forecast(new UnknownHosts());
             forecast.problems().forEach(this::addProblem);
             if (forecast.problems().stream().anyMatch(Problem::isError)) {
@@ -97,7 +99,8 @@ final class InterpreterTranscript {
     }
 
     private void interpret(RunbookLoadRequest request, RunbookLoadResult.LoadedRunbook loaded) {
-        try (var interpreter = new Interpreter(catalog, request, loaded, new UnknownHosts(), run)) {
+        try (var interpreter =
+                new Interpreter(catalog, request, loaded, new UnknownHosts(), run, new InheritedHandlers(Map.of()))) {
             var progress = interpreter.start();
             if (progress instanceof Progress.Stage first && !first.isLast()) {
                 addErrors(interpreter.forecast(new UnknownHosts()).problems());

@@ -44,9 +44,6 @@ public record SupplementaryPlanData(
             Action command,
             Map<String, String> digests,
             Optional<List<String>> maskedSecrets) {
-        public RecordedProbeResult(String probe, String host, Action command, Map<String, String> digests) {
-            this(probe, host, command, digests, Optional.empty());
-        }
 
         public RecordedProbeResult {
             digests = Map.copyOf(digests);

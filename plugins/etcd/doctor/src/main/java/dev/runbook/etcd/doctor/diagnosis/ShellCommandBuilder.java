@@ -35,14 +35,6 @@ public record ShellCommandBuilder(
     /** The file in the login user's home directory through which data passes if sudo needs the terminal. */
     private static final String TRANSFER_FILE = ".runbook-transfer";
 
-    public ShellCommandBuilder(
-            Invocation invocation,
-            Map<String, List<String>> sshOptions,
-            boolean sudoNeedsPassword,
-            Map<String, HostConnectionConfig> connections) {
-        this(invocation, sshOptions, sudoNeedsPassword, connections, List.of());
-    }
-
     ShellCommandBuilder withUnreachableHosts(List<String> hosts) {
         return new ShellCommandBuilder(invocation, sshOptions, sudoNeedsPassword, connections, hosts);
     }

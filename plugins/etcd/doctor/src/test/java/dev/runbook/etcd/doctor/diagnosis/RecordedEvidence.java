@@ -59,7 +59,7 @@ public record RecordedEvidence(Evidence evidence, Optional<Evidence> earlier) {
             connections.put(host, new HostConnectionConfig.SimulatedConnection());
         }
         var invocation = new Invocation(List.of(), List.of("hosts.yml"), List.of());
-        var commands = new ShellCommandBuilder(invocation, Map.of(), false, connections);
+        var commands = new ShellCommandBuilder(invocation, Map.of(), false, connections, List.of());
         return Diagnoser.diagnose(evidence, earlier, commands, Duration.ofDays(30));
     }
 

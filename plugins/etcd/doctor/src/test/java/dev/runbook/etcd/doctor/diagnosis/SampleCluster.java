@@ -177,7 +177,7 @@ final class SampleCluster {
         var connections = new HashMap<String, HostConnectionConfig>();
         addresses.keySet().forEach(host -> connections.put(host, new HostConnectionConfig.SimulatedConnection()));
         return new ShellCommandBuilder(
-                new Invocation(List.of(), List.of("prod.yml"), List.of()), Map.of(), false, connections);
+                new Invocation(List.of(), List.of("prod.yml"), List.of()), Map.of(), false, connections, List.of());
     }
 
     /** Replaces a component of a host's {@link MemberStorage}. */

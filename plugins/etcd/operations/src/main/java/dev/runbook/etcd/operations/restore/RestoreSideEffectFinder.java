@@ -67,10 +67,6 @@ public final class RestoreSideEffectFinder implements Consumer<KeyChange> {
     /** The changes whose side effect depends on the value in the snapshot. */
     private final Map<String, KeyChange> undecided = new LinkedHashMap<>();
 
-    public RestoreSideEffectFinder(KeyspaceView snapshot) throws InvalidSnapshotException {
-        this(snapshot, SnapshotValueReader.LOCAL);
-    }
-
     public RestoreSideEffectFinder(KeyspaceView snapshot, SnapshotValueReader values) throws InvalidSnapshotException {
         this.snapshot = snapshot;
         this.values = values;

@@ -202,7 +202,7 @@ final class TextbookRestore {
     }
 
     private AddedStep createStep(String name, String type) {
-        return new AddedStep(steps.get(restore), name, type);
+        return new AddedStep(steps.get(restore), name, type, Map.of());
     }
 
     private static AddedStep createVerification(Step origin, String name, String check) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.runbook.LocalBinaries;
 import dev.runbook.etcd.cluster.snapshot.SnapshotClusterComparator;
+import dev.runbook.etcd.cluster.snapshot.SnapshotValueReader;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.client.LocalEtcd;
 import dev.runbook.etcd.core.objects.KeyspaceDiff;
@@ -124,7 +125,7 @@ class ConsequenceFinderTest {
                 var now = SnapshotFile.open(directory.resolve("now.db"))) {
             var before = KeyspaceView.openAtLatestRevision(then);
             var current = KeyspaceView.openAtLatestRevision(now);
-            var finder = new RestoreSideEffectFinder(before);
+            var finder = new RestoreSideEffectFinder(before, SnapshotValueReader.LOCAL);
             KeyspaceDiff.compareSnapshots(before, current, finder);
             var effects = finder.collectSideEffects(key -> isMirror(current, key), PODS_ON_CONTROL_PLANE);
             assertThat(effects)
@@ -167,7 +168,7 @@ class ConsequenceFinderTest {
     /** Compares the keys under the prefixes in the same way as with a running member. */
     private static Map<RestoreSideEffect, List<String>> preview(
             KeyspaceView snapshot, KeyspaceView current, List<String> prefixes) throws InvalidSnapshotException {
-        var finder = new RestoreSideEffectFinder(snapshot);
+        var finder = new RestoreSideEffectFinder(snapshot, SnapshotValueReader.LOCAL);
         var diff = new KeyspaceDiff(snapshot, finder);
         current.forEachKey(
                 key -> prefixes.stream().anyMatch(key.keyAsString()::startsWith),
