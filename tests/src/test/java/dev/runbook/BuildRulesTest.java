@@ -21,8 +21,8 @@ class BuildRulesTest {
     private static final Pattern MODULE = Pattern.compile("<module>(.+)</module>");
     private static final Pattern THOROUGH = Pattern.compile("@Tag\\(\"thorough\"\\)");
 
-    /** The parts "ansible" and "sweeps" run the classes with the other two tags in another mode. */
-    private static final Pattern NEEDS_PART = Pattern.compile("@Tag\\(\"(thorough|ansible|sweep)\"\\)");
+    /** The parts "ansible", "api-server" and "sweeps" run the classes with the other tags in another mode. */
+    private static final Pattern NEEDS_PART = Pattern.compile("@Tag\\(\"(thorough|ansible|api-server|sweep)\"\\)");
 
     private static final Pattern TEST = Pattern.compile("@(Test|ParameterizedTest|TestFactory)\\b");
     private static final Pattern SUPERCLASS = Pattern.compile("(?m)^[a-z ]*class \\w+ extends (\\w+)");

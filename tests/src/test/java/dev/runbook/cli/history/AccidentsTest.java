@@ -292,6 +292,29 @@ class AccidentsTest {
         assertThat(untracked.readState()).isEqualTo(before);
     }
 
+    @Test
+    void recreatesOnlyTheVolumeWhoseDiskWasRetained() throws IOException {
+        var volume = """
+                ---
+                apiVersion: v1
+                kind: PersistentVolume
+                metadata: {name: %s}
+                spec:
+                  {persistentVolumeReclaimPolicy: %s, storageClassName: unclaimed, hostPath: {path: /tmp/disk},
+                   accessModes: [ReadWriteOnce], capacity: {storage: 1Mi}}
+                """;
+        cluster.create(volume.formatted("erased", "Delete") + volume.formatted("retained", "Retain"));
+        cluster.pause(600);
+        cluster.run("kubectl delete persistentvolumes erased retained");
+
+        var undone = cluster.followUndo(readHistory()).expect(ExitCode.DONE);
+
+        assertThat(undone.stdout()).contains("its data was probably deleted");
+        assertThat(cluster.run("kubectl get persistentvolumes erased retained --ignore-not-found -o name")
+                        .lines())
+                .containsExactly("persistentvolume/retained");
+    }
+
     /** After kubernetes#85465. */
     @Test
     void retainsVolumeBeforeItsClaimGoes() throws IOException {

@@ -3,7 +3,7 @@ package dev.runbook.cli.history;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.cli.testing.LocalKubernetes;
+import dev.runbook.cli.testing.RecordedKubernetes;
 import dev.runbook.engine.crypto.AgeDecryptionKeys;
 import dev.runbook.etcd.core.encryption.EncryptionConfiguration;
 import dev.runbook.etcd.core.history.InferredHistory;
@@ -46,11 +46,10 @@ import java.util.Random;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -59,9 +58,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Undoes accidents on a real API server, and recovers objects whose values are spread over etcd's history, a partly purged log and a backup. */
-@Tag("fleet")
-@Tag("kubernetes")
+/** Undoes accidents on the recorded answers of an API server, and recovers objects whose values are spread over etcd's history, a partly purged log and a backup. */
+@Tag("slow")
+@Tag("api-server")
 class UndeleteFromHistoryTest {
     private static final String ENCRYPTION = """
         apiVersion: apiserver.config.k8s.io/v1
@@ -109,19 +108,9 @@ class UndeleteFromHistoryTest {
     @TempDir
     private static Path directory;
 
-    private static LocalKubernetes cluster;
-    private static Instant time = Instant.parse("2026-03-01T03:00:00Z");
-
-    @BeforeAll
-    static void startCluster() throws IOException {
-        cluster = new LocalKubernetes(directory);
-        // Without the Lease of the API server, only the tests advance the time in the log.
-        cluster.start(
-                "--feature-gates=APIServerIdentity=false",
-                "--encryption-provider-config",
-                Files.writeString(directory.resolve("encryption.yml"), ENCRYPTION)
-                        .toString());
-    }
+    @RegisterExtension
+    private static final RecordedKubernetes cluster =
+            new RecordedKubernetes(List.of("accidents"), Optional.of(ENCRYPTION));
 
     /** The objects of a deleted namespace go later, and would fall into the range of revisions of the next test. */
     @AfterEach
@@ -129,14 +118,9 @@ class UndeleteFromHistoryTest {
         cluster.runShell("while api /api/v1/namespaces | grep -q Terminating; do sleep 1; done");
     }
 
-    @AfterAll
-    static void stopCluster() {
-        cluster.close();
-    }
-
     @Test
     void undoesGeneratedAccidentsAndKeepsTheChangesOfAnotherClient() throws Exception {
-        Files.writeString(directory.resolve("app.yml"), APPLICATION);
+        cluster.runShell("cat >app.yml <<'END'\n" + APPLICATION + "END");
         advanceTime();
         cluster.runShell(
                 "for ns in a b c; do kubectl create namespace $ns; kubectl -n $ns apply --validate=false -f app.yml; done; kubectl create secret generic writer");
@@ -213,26 +197,6 @@ class UndeleteFromHistoryTest {
 
         undo(undo.row(), false, true);
         assertThat(cluster.runShell(read)).isEqualTo("3 web:1");
-    }
-
-    @Test
-    void recreatesOnlyTheVolumeWhoseDiskWasRetained() throws Exception {
-        cluster.runShell("""
-    for policy in Delete Retain; do kubectl create --validate=false -f - <<END
-    apiVersion: v1
-    kind: PersistentVolume
-    metadata: {name: $(echo $policy | tr DR dr)}
-    spec: {persistentVolumeReclaimPolicy: $policy, hostPath: {path: /tmp/disk}, accessModes: [ReadWriteOnce], capacity: {storage: 1Mi}}
-    END
-    done
-    """);
-
-        var undone = undo(runAccident("kubectl delete persistentvolumes delete retain"), false, false, false);
-
-        assertThat(undone.plan().objects())
-                .anyMatch(planned -> planned.reason().contains("its data was probably deleted"));
-        assertThat(cluster.runShell("kubectl get persistentvolumes -o name").lines())
-                .containsExactly("persistentvolume/retain");
     }
 
     @ParameterizedTest
@@ -524,13 +488,15 @@ class UndeleteFromHistoryTest {
     }
 
     private static void advanceTime() throws IOException {
-        time = time.plusSeconds(60);
+        // The cluster keeps the time, so that the script does not depend on the earlier tests.
         cluster.runShell("""
+                time=$(($(cat time 2>/dev/null || date -d 2026-03-01T03:00:00Z +%s) + 60))
+                echo $time >time
                 api '/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler?fieldManager=test' \\
                     -X PATCH -H 'Content-Type: application/apply-patch+yaml' --data-binary @- <<END
-                {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": {"name": "kube-scheduler"}, "spec": {"renewTime": "%s"}}
+                {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": {"name": "kube-scheduler"}, "spec": {"renewTime": "$(date -u -d @$time +%FT%T.000000Z)"}}
                 END
-                """.formatted(time.toString().replace("Z", ".000000Z")));
+                """);
     }
 
     /** Reads the applications without the fields that Kubernetes or the other client sets. */
@@ -658,10 +624,7 @@ class UndeleteFromHistoryTest {
     }
 
     private static WriteAheadLog.Span readLog() throws IOException {
-        try (var source =
-                Files.newInputStream(directory.resolve("default.etcd/member/wal/" + ReplayLogWriter.SEGMENT))) {
-            return parseLog(source.readNBytes((8 << 20) + (ACCIDENTS << 18)));
-        }
+        return parseLog(cluster.readLog(8192 + 256 * ACCIDENTS));
     }
 
     private static WriteAheadLog.Span parseLog(byte[] bytes) {

@@ -51,6 +51,10 @@ public final class LocalKubernetes implements AutoCloseable {
         runShell("kubectl wait --for create serviceaccount/default --timeout 4m || { tail kube-*.log >&2; exit 1; }");
     }
 
+    String url() {
+        return "https://127.0.0.1:" + port;
+    }
+
     public Path kubeconfig() {
         return directory.resolve("kubeconfig");
     }
