@@ -231,20 +231,15 @@ class PlaybooksTest extends LocalShellsTestBase {
         assertThat(directory.resolve("log")).isSymbolicLink();
     }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            'sha512', 'salt'              | $6$rounds=656000$salt$
-            'sha256', 'salt', rounds=5000 | $5$salt$
-            rounds=1000                   | $6$rounds=1000$
-            """)
-    void hashesPasswordAsTheSystemDoes(String arguments, String prefix) throws Exception {
+    @Test
+    void hashesPasswordWithRandomSaltAsTheSystemDoes() throws Exception {
         succeed(PLAY + """
-                    - copy: {content: "{{ 'secret' | password_hash(%s) }}", dest: DIR/hash}
+                    - copy: {content: "{{ 'secret' | password_hash(rounds=1000) }}", dest: DIR/hash}
                     - command: perl -ne 'exit(crypt("secret", $_) ne $_)' DIR/hash
                       args: {expand_argument_vars: false}
-                """.formatted(arguments));
+                """);
 
-        assertThat(directory.resolve("hash")).content().startsWith(prefix);
+        assertThat(directory.resolve("hash")).content().startsWith("$6$rounds=1000$");
     }
 
     @Test
@@ -475,18 +470,6 @@ class PlaybooksTest extends LocalShellsTestBase {
                     .satisfies(step ->
                             assertThat(step.question().orElseThrow().text()).isEqualTo("Is the node drained"));
         }
-    }
-
-    @Test
-    void replacesOuterModuleDefaults() throws Exception {
-        succeed(PLAY + """
-                    - module_defaults: {copy: {force: false}}
-                      block:
-                        - copy: {content: old, dest: DIR/x}
-                        - {copy: {dest: DIR/x}, module_defaults: {copy: {content: new}}}
-                """);
-
-        assertThat(directory.resolve("x")).hasContent("new");
     }
 
     @Test

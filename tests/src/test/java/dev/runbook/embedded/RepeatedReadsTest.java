@@ -31,7 +31,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a run which has waited repeats the reads on which its remaining tasks rest. */
 class RepeatedReadsTest extends LocalShellsTestBase {
-    private static final String PLAY = "- hosts: a\n  tasks:\n";
+    /** Each plan and each resume would gather the facts again, with dozens of processes. */
+    private static final String PLAY = "- hosts: a\n  gather_facts: false\n  tasks:\n";
+
+    private static final String PLAY_WITH_FACTS = "- hosts: a\n  tasks:\n";
     private static final String FIND = "  - {find: {paths: DIR/data}, register: found}\n";
     private static final String GUARDED = "  - {shell: echo erased >DIR/out, when: found.matched == 1}\n";
 
@@ -64,7 +67,7 @@ class RepeatedReadsTest extends LocalShellsTestBase {
     }
 
     private RunOutcome applyAfterConfirmation(String tasks) throws Exception {
-        try (var plan = prepare(PLAY + tasks)) {
+        try (var plan = prepare(PLAY_WITH_FACTS + tasks)) {
             plan.noteWait();
             changeFiles();
             return engine.apply(plan, listener).outcome();
@@ -72,7 +75,7 @@ class RepeatedReadsTest extends LocalShellsTestBase {
     }
 
     private String save(String tasks) throws Exception {
-        try (var plan = prepare(PLAY + tasks)) {
+        try (var plan = prepare(PLAY_WITH_FACTS + tasks)) {
             var saved = SavedPlan.of(
                     engine.catalog(), plan.plan(), plan.call(), plan.inventory().get(), List.of());
             return SavedPlanFile.write(
@@ -241,7 +244,7 @@ class RepeatedReadsTest extends LocalShellsTestBase {
           - {shell: test -e DIR/ready, changed_when: false}
         """})
     void resumeRefusesWhileGuardHasChanged(String failing) throws Exception {
-        var run = apply(PLAY + FIND + failing + GUARDED).run();
+        var run = apply(PLAY_WITH_FACTS + FIND + failing + GUARDED).run();
         Files.createFile(directory.resolve("ready"));
         changeFiles();
 
@@ -325,7 +328,7 @@ class RepeatedReadsTest extends LocalShellsTestBase {
             }
         };
         String run;
-        try (var plan = prepare(PLAY + FIND + "  - shell: 'true'\n  - pause: {prompt: Ready}\n" + GUARDED)) {
+        try (var plan = prepare(PLAY_WITH_FACTS + FIND + "  - shell: 'true'\n  - pause: {prompt: Ready}\n" + GUARDED)) {
             run = plan.plan().run().id();
             assertThatThrownBy(() -> engine.apply(plan, crash)).hasStackTraceContaining("crash");
         }
@@ -367,7 +370,7 @@ class RepeatedReadsTest extends LocalShellsTestBase {
 
     @Test
     void resumeIgnoresChangesOfTheRunItselfThatGuardNoRemainingTask() throws Exception {
-        var run = apply(PLAY + FIND + GUARDED + "  - shell: touch DIR/data/own; test -e DIR/ready\n"
+        var run = apply(PLAY_WITH_FACTS + FIND + GUARDED + "  - shell: touch DIR/data/own; test -e DIR/ready\n"
                         + "  - shell: echo {{ found.matched }} {{ ansible_hostname }} >DIR/last")
                 .run();
         Files.createFile(directory.resolve("ready"));
@@ -382,7 +385,7 @@ class RepeatedReadsTest extends LocalShellsTestBase {
         assertThat(uname.toFile().setExecutable(true)).isTrue();
         Files.writeString(directory.resolve("kernel"), "old");
         shellWrapper = "PATH=" + uname.getParent() + ":$PATH; ";
-        var run = apply(PLAY + STOP + "  - {shell: echo >DIR/out, when: ansible_kernel == 'old'}")
+        var run = apply(PLAY_WITH_FACTS + STOP + "  - {shell: echo >DIR/out, when: ansible_kernel == 'old'}")
                 .run();
         Files.createFile(directory.resolve("ready"));
         Files.writeString(directory.resolve("kernel"), "new");
@@ -492,7 +495,7 @@ class RepeatedReadsTest extends LocalShellsTestBase {
 
     @Test
     void resumeOnAnotherMachineRefusesAGuardedTask() throws Exception {
-        var id = apply(PLAY + FIND + STOP + GUARDED).run();
+        var id = apply(PLAY_WITH_FACTS + FIND + STOP + GUARDED).run();
         Files.createFile(directory.resolve("ready"));
         var run = takeOver(id, RecoveryRequest.Purpose.RESUME);
 
@@ -529,7 +532,7 @@ class RepeatedReadsTest extends LocalShellsTestBase {
     @ParameterizedTest
     @ValueSource(strings = {"", "  - {command: 'true', register: first}\n  - debug: {var: first.rc}\n"})
     void resumeRepeatsTheReadOfALaterStageWithoutTheAnswersOfTheStop(String boundary) throws Exception {
-        var run = apply(PLAY + "  - shell: 'true'\n" + boundary + FIND + STOP + GUARDED)
+        var run = apply(PLAY_WITH_FACTS + "  - shell: 'true'\n" + boundary + FIND + STOP + GUARDED)
                 .run();
         Files.delete(engine.store().readsPath(run));
         Files.createFile(directory.resolve("ready"));
