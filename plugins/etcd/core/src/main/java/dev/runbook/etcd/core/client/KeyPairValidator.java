@@ -1,5 +1,8 @@
 package dev.runbook.etcd.core.client;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import dev.runbook.api.model.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
@@ -12,6 +15,13 @@ import java.util.Optional;
 public final class KeyPairValidator {
     private static final byte[] SAMPLE = "to be signed".getBytes(StandardCharsets.US_ASCII);
 
+    /**
+     * The hashes of the pairs that are known to match. A signature and its verification take milliseconds, and every check
+     * of a host compares the same few pairs again.
+     */
+    private static final Cache<String, Boolean> MATCHING =
+            CacheBuilder.newBuilder().maximumSize(1000).build();
+
     private KeyPairValidator() {}
 
     /**
@@ -20,6 +30,18 @@ public final class KeyPairValidator {
      * @return a clause that explains why the key cannot be used with the certificate, or empty if they match
      */
     public static Optional<String> findMismatch(String certificate, String key) {
+        var pair = Sha256.hashText(certificate) + Sha256.hashText(key);
+        if (MATCHING.getIfPresent(pair) != null) {
+            return Optional.empty();
+        }
+        var mismatch = compare(certificate, key);
+        if (mismatch.isEmpty()) {
+            MATCHING.put(pair, true);
+        }
+        return mismatch;
+    }
+
+    private static Optional<String> compare(String certificate, String key) {
         // Go parses only the first certificate.
         var block = PemCertificates.BLOCK.matcher(certificate);
         if (!block.find()) {

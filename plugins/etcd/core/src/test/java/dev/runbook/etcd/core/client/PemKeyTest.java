@@ -35,6 +35,22 @@ class PemKeyTest {
     }
 
     @Test
+    void rejectsCrossedPairsAfterBothPairsHaveMatched() throws Exception {
+        TestPki pki = new TestPki(directory);
+        for (var name : List.of("a", "b")) {
+            pki.openssl(
+                    "req -x509 -newkey ed25519 -nodes -subj /CN=node -keyout %1$s.key -out %1$s.crt".formatted(name));
+            assertThat(KeyPairValidator.findMismatch(text(pki, name + ".crt"), text(pki, name + ".key")))
+                    .isEmpty();
+        }
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertThat(KeyPairValidator.findMismatch(text(pki, "a.crt"), text(pki, "b.key")))
+                    .contains("the key does not match the certificate");
+        }
+    }
+
+    @Test
     void readsSameKeyFromEveryEncoding() throws Exception {
         TestPki pki = new TestPki(directory);
         pki.openssl("genpkey -algorithm RSA -pkeyopt rsa_keygen_bits:2048 -out rsa8.pem");
