@@ -21,6 +21,7 @@ record BareHostsTopology() implements ControlPlaneTopology {
     @Override
     public List<TestNodeSpec> configureNodeSpecs(List<TestNodeSpec> plans, String fleetId) {
         return plans.stream()
+                .map(TestNodeSpec::withoutUnusedGenerators)
                 .map(plan -> plan.withAdditionalSetup(Map.of(), """
                     mount --bind /proc/sys/net /proc/sys/net
                     mount -o remount,bind,rw /proc/sys/net

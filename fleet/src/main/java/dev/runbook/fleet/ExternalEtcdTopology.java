@@ -39,15 +39,10 @@ record ExternalEtcdTopology(DebianSuite suite, CertificateAuthority etcdCa, bool
                 .collect(Collectors.joining(","));
         return plans.stream()
                 .map(ExternalEtcdTopology::replaceBinariesIfRequested)
+                .map(TestNodeSpec::withoutUnusedGenerators)
                 .map(plan -> plan.withAdditionalSetup(buildNodeFiles(plan, cluster, "etcd-" + fleetId), """
                     chown -R etcd:etcd /etc/etcd
                     systemctl enable -q etcd.service
-                    # Each daemon-reload would start these generators, which have no effect in a container.
-                    mkdir -p /etc/systemd/system-generators
-                    for name in cryptsetup debug getty gpt-auto hibernate-resume integritysetup rc-local run \\
-                        system-update tpm2 veritysetup; do
-                        ln -s /dev/null "/etc/systemd/system-generators/systemd-$name-generator"
-                    done
                     """))
                 .map(plan -> isResettable ? HostReset.install(plan) : plan)
                 .toList();

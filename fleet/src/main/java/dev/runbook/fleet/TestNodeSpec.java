@@ -34,6 +34,17 @@ record TestNodeSpec(
         return new TestNodeSpec(name, address, hostKey, Map.copyOf(all), firstBoot + moreFirstBoot, hosts);
     }
 
+    /** Each daemon-reload would start these generators, which have no effect in a container. */
+    TestNodeSpec withoutUnusedGenerators() {
+        return withAdditionalSetup(Map.of(), """
+                mkdir -p /etc/systemd/system-generators
+                for name in cryptsetup debug getty gpt-auto hibernate-resume integritysetup rc-local run \\
+                    system-update tpm2 veritysetup; do
+                    ln -s /dev/null "/etc/systemd/system-generators/systemd-$name-generator"
+                done
+                """);
+    }
+
     TestNodeSpec withEtcHostsEntries(List<String> entries) {
         return new TestNodeSpec(name, address, hostKey, files, firstBoot, entries);
     }

@@ -42,6 +42,8 @@ prepare() {
     umask 022
     # No package here asks a question, and this hook would start Perl for each installation.
     rm /etc/apt/apt.conf.d/70debconf
+    # Each package step and its undo list and copy /etc, half of which are these links. The bundle of the CAs stays.
+    find /etc/ssl/certs -type l -delete
     build demo 1
     build demo 2 'Depends: demo-lib' 'Requires: demo-lib'
     build demo-lib 0
