@@ -1,6 +1,24 @@
 # Prometheus alerting rules for the backup metrics. See how-to/schedule-backups.md.
-# The thresholds assume a daily backup, a weekly verification and a monthly restore drill. Adjust them to your schedule.
 groups:
+  # A cluster with `runbook protect` needs only this group. Remove the group if you have only scheduled backups.
+  - name: runbook-protection
+    rules:
+      - alert: RunbookClusterNotProtected
+        expr: runbook_backup_protected == 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.cluster }} is not protected: {{ $labels.cause }}"
+          description: Run `runbook backups status`, which prints the cause and its fix.
+
+      # The file of the metrics vanishes with the service, and stays unchanged while the store is unreadable.
+      - alert: RunbookProtectionUnknown
+        expr: time() - max_over_time(runbook_backup_verdict_timestamp_seconds[7d]) > 10 * 60
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.cluster }}: the store was last judged {{ $value | humanizeDuration }} ago"
+          description: Run `systemctl status runbook-protect-CLUSTER` on the machine that protects the cluster.
+
+  # The thresholds assume a daily backup, a weekly verification and a monthly restore drill. Adjust them to your schedule.
   - name: runbook-backups
     rules:
       - alert: RunbookBackupTooOld

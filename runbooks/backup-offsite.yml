@@ -17,6 +17,8 @@ inputs:
   to: {type: string, description: 'Store to write to, such as s3://bucket/prod, sftp://host/backups/prod or an absolute path. The last path element is the cluster name'}
   encrypt_to: {type: list, description: One or more age public keys. Any of the matching private keys can decrypt the backup}
   sign_with: {type: path, default: '', description: 'Private SSH key, without a passphrase, that signs the backup. Restoring unsigned host files requires allow=unsigned-host-files'}
+  include: {type: list, default: [], description: 'Absolute paths of additional files and directories to back up on every host'}
+  stored_elsewhere: {type: list, default: [], description: 'Required files that the hosts may lack, such as the key of an offline CA'}
 
 steps:
   - include: parts/compare-members.yml
@@ -33,4 +35,6 @@ steps:
       to: '{{ inputs.to }}'
       encrypt_to: '{{ inputs.encrypt_to }}'
       sign_with: '{{ inputs.sign_with }}'
+      include: '{{ inputs.include }}'
+      stored_elsewhere: '{{ inputs.stored_elsewhere }}'
     timeout: 5m

@@ -26,6 +26,8 @@ mv %{buildroot}/usr/share/zsh/vendor-completions %{buildroot}/usr/share/zsh/site
 %posttrans
 # Create the cache that speeds up later starts. runbook also works without the cache.
 /usr/bin/runbook --prepare || :
+# A running service would load the remaining classes from the new jars.
+if [ -d /run/systemd/system ]; then systemctl try-restart 'runbook-protect-*.service' || :; fi
 
 %preun
 rm -f /usr/lib/runbook/lib/runbook.aot

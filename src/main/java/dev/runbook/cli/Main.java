@@ -25,8 +25,10 @@ import dev.runbook.cli.log.DiagnosticLog;
 import dev.runbook.cli.manual.CompletionCommand;
 import dev.runbook.cli.manual.ManPageCommand;
 import dev.runbook.cli.options.ConnectionOptions;
+import dev.runbook.cli.options.DeclaredSettings;
 import dev.runbook.cli.options.Mixins;
 import dev.runbook.cli.options.SudoLogOption;
+import dev.runbook.cli.protect.ProtectCommand;
 import dev.runbook.cli.prove.SimulateFailuresCommand;
 import dev.runbook.cli.runs.ResumeCommand;
 import dev.runbook.cli.runs.RevertCommand;
@@ -51,6 +53,7 @@ import dev.runbook.engine.controller.plugins.PluginLoader;
 import dev.runbook.engine.controller.reports.json.CliJsonOutput;
 import dev.runbook.engine.controller.reports.json.JsonLinesWriter;
 import dev.runbook.engine.controller.store.DecryptedFileCleaner;
+import dev.runbook.engine.crypto.BackupCryptoException;
 import dev.runbook.engine.formats.text.OutputStyle;
 import dev.runbook.engine.runtime.text.ControlCharacterEscaper;
 import dev.runbook.etcd.history.source.HistoryCache;
@@ -101,6 +104,7 @@ public final class Main implements Runnable {
             ListStepTypesCommand.class,
             SchemaCommand.class,
             SnapshotCommand.class,
+            ProtectCommand.class,
             BackupsCommand.class,
             HistoryCommand.class,
             UndeleteCommand.class,
@@ -275,6 +279,15 @@ public final class Main implements Runnable {
             if (CommandLine.printHelpIfRequested(parsed)) {
                 return ExitCode.DONE.number();
             }
+            var declared = new DeclaredSettings(environment, last.getCommandSpec());
+            var credentials = declared.readMissingVariables();
+            if (!credentials.isEmpty()) {
+                // A command gets its environment when it is created.
+                return parseAndRun(
+                        environment.withVariables(credentials),
+                        parsed.originalArgs().toArray(String[]::new));
+            }
+            declared.apply();
             installInvocation(environment, last.getCommandSpec());
             environment.hosts().setSudoLogPolicy(SudoLogOption.choosePolicy(environment, last.getCommandSpec()));
             var discoveryFailure = DiscoveredInventories.replaceHosts(environment, last.getCommandSpec());
@@ -286,7 +299,7 @@ public final class Main implements Runnable {
             return new CommandLine.RunLast().execute(parsed);
         } catch (CommandLine.PicocliException e) {
             throw e;
-        } catch (UsageException | RuntimeException e) {
+        } catch (UsageException | BackupCryptoException | RuntimeException e) {
             throw new CommandLine.ExecutionException(last, "", e);
         } catch (LinkageError | AssertionError | VirtualMachineError e) {
             // The JVM would exit with status 1, which means "rolled back".

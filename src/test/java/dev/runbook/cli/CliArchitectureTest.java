@@ -45,6 +45,7 @@ class CliArchitectureTest {
             Map.entry("doctor", Set.of("log", "options", "terminal", "inventory", "snapshot", "discovery")),
             Map.entry("history", Set.of("options", "terminal", "inventory", "snapshot")),
             Map.entry("apply", Set.of("options", "terminal", "inventory", "snapshot", "doctor")),
+            Map.entry("protect", Set.of("log", "options", "terminal", "inventory", "apply", "backups")),
             Map.entry("runs", Set.of("options", "terminal", "inventory", "apply")),
             Map.entry("prove", Set.of("options", "terminal", "inventory", "apply", "snapshot")),
             Map.entry("demo", Set.of("options", "terminal", "inventory", "apply")));

@@ -73,6 +73,7 @@ public final class ApplyWorkflow {
     private Optional<String> revertedRun = Optional.empty();
 
     private Optional<RunResult> lastResult = Optional.empty();
+    private PlanCheck afterConfirmation = _ -> {};
 
     public ApplyWorkflow(ReportCollector reporting, RunStore store) {
         this(reporting, store, CliHostConnector::new);
@@ -159,6 +160,11 @@ public final class ApplyWorkflow {
         } finally {
             input.ifPresent(file -> RunSequence.releaseInput(engine, complete, planning, file));
         }
+    }
+
+    /** Sets the work that follows the confirmation and precedes the run, so that no rollback takes it back. */
+    public void setWorkAfterConfirmation(PlanCheck work) {
+        afterConfirmation = work;
     }
 
     /** Declares that the runbook which this workflow applies takes back the given run. */
@@ -388,6 +394,7 @@ public final class ApplyWorkflow {
         if (!settings.yes() && !confirm(ready)) {
             return planning.printRunBlockedError("the plan was not confirmed", ExitCode.BAD_INPUT);
         }
+        afterConfirmation.check(ready);
         var code = execute(engine, ready, outage, settings, false);
         if (code == ExitCode.DONE) {
             impact.printFollowUpTasks(terminal, settings.details());

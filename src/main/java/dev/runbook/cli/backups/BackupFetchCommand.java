@@ -2,6 +2,7 @@ package dev.runbook.cli.backups;
 
 import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.inventory.AbstractBackupReadingCommand;
+import dev.runbook.cli.options.SettingsOption;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.Terminal;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -33,8 +35,11 @@ import picocli.CommandLine.Parameters;
                         + " prod-20261218T145500Z-r12345.cp1.tar.zst.age. The output file is readable only by its"
                         + " owner, because it contains Secret values.")
 final class BackupFetchCommand extends AbstractBackupReadingCommand {
-    @Parameters(paramLabel = "BACKUP", description = BackupHandle.DESCRIPTION)
+    @Parameters(paramLabel = "BACKUP", arity = "0..1", description = BackupHandle.DESCRIPTION)
     String location = "";
+
+    @Mixin
+    SettingsOption inventory = new SettingsOption();
 
     @Option(
             names = {"-o", "--output"},

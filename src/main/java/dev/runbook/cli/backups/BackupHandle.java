@@ -13,7 +13,8 @@ import java.util.SortedMap;
 
 /** The backup that a command operates on, with its open store and the selected component (by default, the snapshot). */
 record BackupHandle(BackupStore store, Backup backup, String part) implements AutoCloseable {
-    static final String STORE_DESCRIPTION = "The URL or directory that contains the backups of one or more clusters.";
+    static final String STORE_DESCRIPTION =
+            "The URL or directory that contains the backups of one or more clusters. Default: the store of the inventory or the recovery file.";
 
     static final String DESCRIPTION =
             "The store followed by the backup name, such as s3://BUCKET/prod/prod-20261218T145500Z-r12345. To select"

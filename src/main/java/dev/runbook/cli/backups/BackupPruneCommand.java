@@ -3,6 +3,7 @@ package dev.runbook.cli.backups;
 import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.inventory.AbstractBackupReadingCommand;
 import dev.runbook.cli.options.OptionValues;
+import dev.runbook.cli.options.SettingsOption;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -41,8 +43,11 @@ import picocli.CommandLine.Parameters;
             "So are the newest files of each host, the last backup before etcd lost data and the last backup of each side of a split, until --delete names them."
         })
 final class BackupPruneCommand extends AbstractBackupReadingCommand {
-    @Parameters(paramLabel = "STORE", description = BackupHandle.STORE_DESCRIPTION)
+    @Parameters(paramLabel = "STORE", arity = "0..1", description = BackupHandle.STORE_DESCRIPTION)
     String url = "";
+
+    @Mixin
+    SettingsOption inventory = new SettingsOption();
 
     @Option(names = "--keep-last", paramLabel = "N", description = "Keep the N newest backups.")
     @Nullable

@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
                         + " result in the store. Exits with status 2 if the backup is damaged. The options --host-files"
                         + " and --drill select other checks.")
 final class BackupVerifyCommand extends AbstractBackupReadingCommand {
-    @Parameters(paramLabel = "BACKUP", description = BackupHandle.DESCRIPTION)
+    @Parameters(paramLabel = "BACKUP", arity = "0..1", description = BackupHandle.DESCRIPTION)
     String location = "";
 
     @Option(
@@ -70,7 +70,10 @@ final class BackupVerifyCommand extends AbstractBackupReadingCommand {
             return drill.run(this, terminal);
         }
         for (var option : Objects.requireNonNull(spec.mixins().get("drill")).options()) {
-            if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
+            // The inventory may name the store.
+            if (spec.commandLine().getParseResult().hasMatchedOption(option)
+                    && !(option.longestName().equals("--inventory")
+                            && keys.declared().findStore().isPresent())) {
                 throw new UsageException(option.longestName() + " requires --drill");
             }
         }

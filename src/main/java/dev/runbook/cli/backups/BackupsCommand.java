@@ -31,6 +31,6 @@ public final class BackupsCommand implements Runnable {
     @Override
     public void run() {
         throw new CommandLine.ParameterException(
-                spec.commandLine(), "no command specified; try `runbook backups status STORE`");
+                spec.commandLine(), "no command specified; try `runbook backups list STORE`");
     }
 }

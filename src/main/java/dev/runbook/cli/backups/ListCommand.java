@@ -2,6 +2,7 @@ package dev.runbook.cli.backups;
 
 import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.inventory.AbstractBackupReadingCommand;
+import dev.runbook.cli.options.SettingsOption;
 import dev.runbook.cli.snapshot.DisplayFormatter;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -25,10 +27,14 @@ import picocli.CommandLine.Parameters;
 final class ListCommand extends AbstractBackupReadingCommand {
     @Parameters(
             paramLabel = "STORE|BACKUP",
+            arity = "0..1",
             description = BackupHandle.STORE_DESCRIPTION
                     + " To show a single backup, append its name, /latest or /latest-verified to the directory"
                     + " of its cluster.")
     String url = "";
+
+    @Mixin
+    SettingsOption inventory = new SettingsOption();
 
     ListCommand(CommandEnvironment environment) {
         super(environment);

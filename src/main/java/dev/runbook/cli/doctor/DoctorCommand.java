@@ -29,6 +29,8 @@ import dev.runbook.etcd.doctor.reports.DiagnosisMetrics;
 import dev.runbook.etcd.doctor.reports.HealthReportPage;
 import dev.runbook.etcd.doctor.rounds.DoctorRounds;
 import dev.runbook.etcd.doctor.rounds.DoctorSession;
+import dev.runbook.etcd.history.protection.ProtectionStatus;
+import dev.runbook.etcd.history.protection.VerdictFormatter;
 import dev.runbook.etcd.history.store.UnknownLatestException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -200,6 +202,21 @@ public final class DoctorCommand extends AbstractBackupReadingCommand implements
         }
     }
 
+    /** A cluster without a backup may be healthy, so this line changes neither the diagnosis nor the exit status. */
+    private String describeProtection() {
+        if (backups == null) {
+            return "unknown, because no store was named. Pass --backups, or see `runbook protect --help`.";
+        }
+        var url = parseLocation(backups).store();
+        try {
+            var status = ProtectionStatus.read(
+                    stores, url, keys.declared(), environment.clock().instant());
+            return new VerdictFormatter(status.verdict(), url).describe() + ".";
+        } catch (IOException _) {
+            return "unknown, because the store cannot be read.";
+        }
+    }
+
     private List<Lineage> readOtherRecords(Terminal terminal) {
         return backups == null
                 ? stores.readJournalLineages()
@@ -228,7 +245,9 @@ public final class DoctorCommand extends AbstractBackupReadingCommand implements
             boolean redraws = watch && terminal.supportsLiveProgress();
             var formatter = new DiagnosisFormatter(redraws ? OutputStyle.PLAIN : terminal.style());
             var lines = new ArrayList<>(formatter.render(diagnosis));
-            if (watch) {
+            if (!watch) {
+                lines.addAll(List.of("", "Protection: " + describeProtection()));
+            } else {
                 lines.addAll(formatter.renderMeasurements(evidence.measurements()));
                 lines.add("");
             }

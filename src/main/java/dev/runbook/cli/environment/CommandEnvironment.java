@@ -5,6 +5,7 @@ import java.io.Console;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -55,6 +56,13 @@ public record CommandEnvironment(
         return new CommandEnvironment(variables, directory, otherOut, otherErr, console, clock, ownsProcess, hosts);
     }
 
+    /** Returns a copy of this environment with additional variables. */
+    public CommandEnvironment withVariables(Map<String, String> others) {
+        var all = new HashMap<>(variables);
+        all.putAll(others);
+        return new CommandEnvironment(Map.copyOf(all), directory, out, err, console, clock, ownsProcess, hosts);
+    }
+
     /** Returns the value of a variable, or empty if the variable is unset or empty. */
     public Optional<String> findVariable(String name) {
         return Optional.ofNullable(variables.get(name)).filter(value -> !value.isEmpty());
@@ -86,7 +94,9 @@ public record CommandEnvironment(
 
     /** Returns the environment of the command's child processes. */
     public LocalEnvironment forChildProcesses() {
-        return ownsProcess ? LocalEnvironment.INHERITED : new LocalEnvironment(Optional.of(variables), directory);
+        return ownsProcess && variables.equals(System.getenv())
+                ? LocalEnvironment.INHERITED
+                : new LocalEnvironment(Optional.of(variables), directory);
     }
 
     /** Prints a warning from a shutdown hook, which may run after the command has returned. */

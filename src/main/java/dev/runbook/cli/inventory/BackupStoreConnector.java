@@ -14,6 +14,7 @@ import dev.runbook.etcd.backup.catalog.BackupException;
 import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.backup.writer.DefaultBackupWriter;
 import dev.runbook.etcd.cluster.lineage.Lineage;
+import dev.runbook.etcd.history.protection.Setting;
 import dev.runbook.etcd.history.store.BackupAccess;
 import dev.runbook.etcd.history.store.BackupTransport;
 import dev.runbook.etcd.history.store.JournalLineages;
@@ -57,12 +58,18 @@ public record BackupStoreConnector(BackupKeyOptions keys, ConnectionOptions conn
     @Override
     public Optional<AllowedSigners> readAllowedSigners() throws IOException {
         var file = keys.allowedSigners();
-        return file.isEmpty() ? Optional.empty() : Optional.of(AllowedSigners.read(file.get()));
+        if (file.isPresent()) {
+            return Optional.of(AllowedSigners.read(file.get()));
+        }
+        var key = keys.declared().find(Setting.SIGNED_BY);
+        return key.isEmpty() ? Optional.empty() : Optional.of(AllowedSigners.of(key.get(), "the declared signing key"));
     }
 
     @Override
     public AgeDecryptionKeys readAgeIdentities() throws IOException {
-        var file = keys.ageIdentityFile().or(() -> connections.environment().findPathVariable("RUNBOOK_AGE_IDENTITY"));
+        // A copy of the inventory on another machine names a key that is not there.
+        var file = keys.findIdentityFile(connections.environment())
+                .or(() -> keys.declared().find(Setting.IDENTITY).map(Path::of).filter(Files::isReadable));
         var identities = file.isEmpty() ? AgeDecryptionKeys.NONE : AgeDecryptionKeys.read(file.get());
         return keys.passphraseFile().isEmpty()
                 ? identities

@@ -28,6 +28,9 @@ import java.util.Optional;
  * @param allowsNewHostKeys false for addresses from an untrusted source, for which no option or answer can add a key
  */
 public record CliHostConnector(ConnectionOptions options, boolean allowsNewHostKeys) implements HostConnector {
+    /** Moves the lock and the journals on the hosts, so that a drill of the service never blocks the run of an operator. */
+    public static final String HOST_DIRECTORY_VARIABLE = "RUNBOOK_HOST_DIRECTORY";
+
     public CliHostConnector(ConnectionOptions options) {
         this(options, true);
     }
@@ -91,16 +94,20 @@ public record CliHostConnector(ConnectionOptions options, boolean allowsNewHostK
     DefaultHostConnector createConnector(Optional<SensitiveString> password) throws UsageException {
         var shell = ShellSettings.defaults().withReconnectTimeout(Duration.ofSeconds(options.lostNodeTimeoutSeconds));
         var store = new StateDirectory(options.environment()).openRunStore();
-        return new DefaultHostConnector(
+        var connector = new DefaultHostConnector(
                 buildSshSettings(),
                 options.environment().hosts().pool(),
                 shell,
                 password,
                 ProgramVersion.number(),
                 store.localhostDirectory());
+        return options.environment()
+                .findVariable(HOST_DIRECTORY_VARIABLE)
+                .map(connector::withRunDirectory)
+                .orElse(connector);
     }
 
-    private SshSettings buildSshSettings() throws UsageException {
+    public SshSettings buildSshSettings() throws UsageException {
         var environment = options.environment();
         var key = options.privateKey().map(environment::resolve);
         if (key.isPresent() && !Files.isReadable(key.get())) {
@@ -121,7 +128,7 @@ public record CliHostConnector(ConnectionOptions options, boolean allowsNewHostK
                         key.map(List::of).orElse(defaults.defaultKeys()),
                         environment.findPathVariable("SSH_AUTH_SOCK"),
                         Optional.of(new SshSettings.OpenSshConfigLocation(
-                                environment.home(), Optional.empty(), options.knownHosts.isEmpty())))
+                                environment.home(), options.sshConfig(), options.knownHosts.isEmpty())))
                 .withLocalEnvironment(localEnvironment());
         return allowsNewHostKeys && environment.console().isPresent()
                 ? settings.withPrompt(

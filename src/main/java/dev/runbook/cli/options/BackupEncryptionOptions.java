@@ -1,5 +1,7 @@
 package dev.runbook.cli.options;
 
+import dev.runbook.etcd.history.protection.ProtectionSettings;
+import dev.runbook.etcd.history.protection.Setting;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,18 +36,30 @@ public final class BackupEncryptionOptions {
     @Nullable
     Path signingKey;
 
+    ProtectionSettings declared = ProtectionSettings.DEFAULTS;
+
+    /** Returns the declared settings, in which these options replace the keys. */
+    public ProtectionSettings toSettings() {
+        return declared.with(Setting.ENCRYPT_TO, recipients())
+                .with(
+                        Setting.SIGN_WITH,
+                        signingKey().map(Path::toString).stream().toList());
+    }
+
     /** Returns the age public keys. The list is empty only if the user has allowed an unencrypted backup. */
     public List<String> recipients() {
-        if (recipients.isEmpty() && !unencrypted) {
+        var keys = recipients.isEmpty() && !unencrypted ? declared.list(Setting.ENCRYPT_TO) : recipients;
+        if (keys.isEmpty() && !unencrypted) {
             throw new ParameterException(
                     spec.commandLine(),
                     "the backup contains every Secret in the cluster and would not be encrypted; pass --encrypt-to"
                             + " with the public key printed by `age-keygen -o FILE`, or pass --allow-unencrypted");
         }
-        return List.copyOf(recipients);
+        return List.copyOf(keys);
     }
 
     public Optional<Path> signingKey() {
-        return Optional.ofNullable(signingKey);
+        return Optional.ofNullable(signingKey)
+                .or(() -> declared.find(Setting.SIGN_WITH).map(Path::of));
     }
 }

@@ -1,5 +1,7 @@
 package dev.runbook.cli.options;
 
+import dev.runbook.cli.environment.CommandEnvironment;
+import dev.runbook.etcd.history.protection.ProtectionSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,8 +14,9 @@ public final class BackupKeyOptions {
     @Option(
             names = "--identity",
             paramLabel = "FILE",
-            description = "A file of age identities for decrypting backups. Default: the file specified by"
-                    + " RUNBOOK_AGE_IDENTITY.")
+            description =
+                    "The recovery file, or another file of age identities for decrypting backups. Default: the file specified by"
+                            + " RUNBOOK_AGE_IDENTITY.")
     @Nullable
     Path identity;
 
@@ -32,6 +35,25 @@ public final class BackupKeyOptions {
                             + " SIGNERS in ssh-keygen(1)).")
     @Nullable
     Path allowedSigners;
+
+    ProtectionSettings declared = ProtectionSettings.DEFAULTS;
+
+    /** Returns the settings of the command's inventory and recovery file. */
+    public ProtectionSettings declared() {
+        return declared;
+    }
+
+    /** Returns options that have only the given settings. */
+    public static BackupKeyOptions ofDeclared(ProtectionSettings settings) {
+        var options = new BackupKeyOptions();
+        options.declared = settings;
+        return options;
+    }
+
+    /** Returns the identity file that the user has named, in an option or in the environment. */
+    public Optional<Path> findIdentityFile(CommandEnvironment environment) {
+        return ageIdentityFile().or(() -> environment.findPathVariable("RUNBOOK_AGE_IDENTITY"));
+    }
 
     /** Returns the arguments that give another command the same keys. */
     public List<String> toArguments() {

@@ -109,6 +109,9 @@ public final class ConnectionOptions {
                     + " ${DEFAULT-VALUE}).")
     public int lostNodeTimeoutSeconds = 120;
 
+    /** The file that replaces the user's SSH configuration. */
+    Optional<Path> sshConfig = Optional.empty();
+
     private boolean simulate;
     private boolean mayUseSftp;
     private Optional<Path> facts = Optional.empty();
@@ -150,6 +153,10 @@ public final class ConnectionOptions {
     /** Returns the environment, which provides the SSH agent, passwords and the terminal for prompts. */
     public CommandEnvironment environment() {
         return environment;
+    }
+
+    public Optional<Path> sshConfig() {
+        return sshConfig;
     }
 
     public Optional<Path> facts() {

@@ -17,6 +17,11 @@ public record StateDirectory(CommandEnvironment environment) {
         return resolveStateDirectory().resolve("inventories").toAbsolutePath();
     }
 
+    /** Returns the directory of the service that protects a cluster. No run of an operator is in it. */
+    public Path resolveServiceDirectory(String cluster) {
+        return resolveStateDirectory().resolve("protect").resolve(cluster).toAbsolutePath();
+    }
+
     /** Returns the directory of the diagnostic logs. */
     public Path resolveLogDirectory() {
         return resolveStateDirectory().resolve("logs").toAbsolutePath();

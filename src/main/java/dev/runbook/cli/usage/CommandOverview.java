@@ -23,6 +23,7 @@ public final class CommandOverview {
           revert      Take back a finished run
           unlock      Show and release the locks on the hosts
         Work with backups:
+          protect     Back up a cluster continuously, and test the backups
           backups     Create, list, verify, copy and prune the backups in a store
           snapshot    Inspect and compare snapshot files without etcd
           undelete    Restore deleted Kubernetes objects, even without a backup

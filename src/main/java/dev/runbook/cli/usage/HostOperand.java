@@ -14,7 +14,7 @@ import picocli.CommandLine.Model.CommandSpec;
 /** Lets users write {@code runbook doctor root@cp1} for {@code runbook doctor -i root@cp1}. */
 public final class HostOperand {
     /** The commands that a new user starts with. The operands of some others, such as unlock, are inventory hosts. */
-    private static final Set<String> COMMANDS = Set.of("doctor", "history", "undelete", "plan", "apply");
+    private static final Set<String> COMMANDS = Set.of("doctor", "history", "undelete", "plan", "apply", "protect");
 
     private HostOperand() {}
 

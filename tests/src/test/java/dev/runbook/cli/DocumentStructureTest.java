@@ -43,6 +43,11 @@ class DocumentStructureTest {
     }
 
     @Test
+    void keepsPageOnProtectionShort() throws IOException {
+        assertThat(countWords(read("docs/how-to/protect-a-cluster.md"))).isLessThanOrEqualTo(600);
+    }
+
+    @Test
     void keepsContributingGuideShortAndStartsItWithWhereThingsGo() throws IOException {
         var guide = read("CONTRIBUTING.md");
 

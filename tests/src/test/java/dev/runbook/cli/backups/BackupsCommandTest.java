@@ -66,6 +66,9 @@ class BackupsCommandTest {
                         .expect(ExitCode.CHANGES)
                         .stderr())
                 .contains("no usable backup in the last 5h for prod");
+        assertThat(run("status", root).expect(ExitCode.CHANGES).stdout())
+                .startsWith("prod: at risk: no shipped log")
+                .contains("runbook protect USER@HOST --to " + prod);
     }
 
     @Test
@@ -100,9 +103,9 @@ class BackupsCommandTest {
     @Test
     void countsNoBackupThatFailedItsCheck() throws Exception {
         damageAndVerify(newer);
-        assertThat(run("status", prod).expect(ExitCode.DONE).stdout())
-                .contains(older)
-                .doesNotContain(newer);
+        assertThat(run("status", prod, "--max-age", "31h").expect(ExitCode.DONE).stdout())
+                .contains("prod: at risk: the backup " + newer + " cannot be used")
+                .containsPattern("prod +" + older);
         run("status", prod, "--max-age", "7h").expect(ExitCode.CHANGES);
 
         damageAndVerify(older);
@@ -122,15 +125,17 @@ class BackupsCommandTest {
     void failsAfterLossOfDataUntilNewDataIsAccepted() throws Exception {
         var behind = store.add(now.minus(Duration.ofHours(1)), "namespace");
         var accept = "runbook backups accept " + prod + "/" + behind;
-        var status = run("status", prod).expect(ExitCode.CHANGES);
-        assertThat(status.stdout()).contains(newer).doesNotContain(behind);
-        assertThat(status.stderr()).contains(accept, "snapshot=" + prod + "/" + newer);
+        var status = run("status", prod, "--max-age", "7h").expect(ExitCode.CHANGES);
+        assertThat(status.stdout())
+                .containsPattern("prod +" + newer)
+                .contains(accept, "snapshot=" + prod + "/" + newer);
         assertThat(run("verify", prod).expect(ExitCode.BAD_INPUT).stderr()).contains(accept, prod + "/" + newer);
         run("accept", prod).expect(ExitCode.BAD_INPUT);
 
         run("accept", prod + "/" + behind).expect(ExitCode.DONE);
 
-        assertThat(run("status", prod).expect(ExitCode.DONE).stdout()).contains(behind);
+        assertThat(run("status", prod, "--max-age", "7h").expect(ExitCode.DONE).stdout())
+                .containsPattern("prod +" + behind);
         assertThat(run("verify", prod).expect(ExitCode.DONE).stderr()).doesNotContain("warning");
         assertThat(run("prune", prod, "--keep-last", "1").stdout()).contains("keep    " + newer, "delete  " + older);
     }
@@ -208,7 +213,7 @@ class BackupsCommandTest {
         new CliRunner(directory.resolve("state"))
                 .runUnder(
                         List.of("setpriv", "--bounding-set=-dac_override,-dac_read_search"),
-                        List.of("backups", "status", prod, "--metrics", drop + "/runbook.prom"))
+                        List.of("backups", "status", prod, "--max-age", "7h", "--metrics", drop + "/runbook.prom"))
                 .expect(ExitCode.DONE);
         assertThat(drop.resolve("runbook.prom")).content().contains("runbook_backup_latest_timestamp_seconds");
     }

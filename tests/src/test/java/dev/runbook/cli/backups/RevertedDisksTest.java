@@ -62,7 +62,7 @@ class RevertedDisksTest {
             assertThat(backUp(site, store).expect(ExitCode.STUCK).stderr()).contains("-e until=" + shipped);
             assertThat(run("backups", "status", store.toString())
                             .expect(ExitCode.CHANGES)
-                            .stderr())
+                            .stdout())
                     .contains("the cluster has lost data");
             var group = Files.writeString(directory.resolve("group.ini"), "[etcd]\na\n[kube_control_plane]\n");
             assertThat(run(

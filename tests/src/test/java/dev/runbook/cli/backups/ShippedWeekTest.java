@@ -562,7 +562,7 @@ class ShippedWeekTest {
 
     private long readMetric() throws IOException {
         var file = directory.resolve("metrics.prom");
-        run("backups", "status", server.url("prod"), "--metrics", file.toString())
+        run("backups", "status", server.url("prod"), "--max-age", "30d", "--metrics", file.toString())
                 .expect(ExitCode.DONE);
         return Long.parseLong(Files.readString(file)
                 .replaceFirst("(?s).*recoverable_timestamp_seconds\\{cluster=\"prod\"} (\\d+).*", "$1"));

@@ -155,7 +155,7 @@ class TrialApiServerTest {
                 .expect(ExitCode.DONE);
         var metrics = directory.resolve("metrics.prom");
         var verify = List.of("backups", "verify", store + "/prod/latest", "--drill", "-e", "members=1");
-        var status = List.of("backups", "status", store, "--metrics", metrics.toString());
+        var status = List.of("backups", "status", store, "--max-age", "1d", "--metrics", metrics.toString());
 
         assertThat(host.runCli(verify).expect(ExitCode.DONE).stdout()).contains(PASSED);
         host.cli().run(status).expect(ExitCode.DONE);

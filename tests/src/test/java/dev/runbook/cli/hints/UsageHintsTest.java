@@ -57,7 +57,7 @@ class UsageHintsTest {
         var store = SampleStore.create(directory);
         store.add(Instant.now(), "namespace");
         shell.define("STORE", store.directory());
-        shell.follow(shell.runFailing("runbook backups"), "backups status");
+        shell.follow(shell.runFailing("runbook backups"), "backups list");
     }
 
     @Test

@@ -3,6 +3,8 @@ package dev.runbook.engine.crypto;
 import static dev.runbook.engine.crypto.BackupCryptoException.createInvalidKeyError;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.exceptionfactory.jagged.x25519.X25519KeyFactory;
+import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
 import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaReaderFactory;
 import dev.runbook.api.model.SensitiveString;
 import java.io.IOException;
@@ -12,6 +14,8 @@ import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import javax.crypto.spec.SecretKeySpec;
 
 /** The passphrase and the age X25519 identities ({@code AGE-SECRET-KEY-1...}) that can decrypt files. */
 public record AgeDecryptionKeys(List<SensitiveString> keys, Optional<SensitiveString> passphrase) {
@@ -54,7 +58,7 @@ public record AgeDecryptionKeys(List<SensitiveString> keys, Optional<SensitiveSt
      */
     public static AgeDecryptionKeys of(String text, String description, String location) throws BackupCryptoException {
         var keys = new ArrayList<SensitiveString>();
-        var lines = text.lines().map(String::strip).toList();
+        var lines = text.replace("\uFEFF", "").lines().map(String::strip).toList();
         for (int number = 1; number <= lines.size(); number++) {
             var line = lines.get(number - 1);
             if (!line.isEmpty() && !line.startsWith("#") && !isUnsupportedIdentity(line)) {
@@ -74,6 +78,32 @@ public record AgeDecryptionKeys(List<SensitiveString> keys, Optional<SensitiveSt
                     description + " contains no identity", "specify an identity file created by `age-keygen`");
         }
         return new AgeDecryptionKeys(keys, Optional.empty());
+    }
+
+    /** Returns one new identity. */
+    public static AgeDecryptionKeys generate() {
+        try {
+            var key =
+                    new X25519KeyPairGenerator().generateKeyPair().getPrivate().toString();
+            return new AgeDecryptionKeys(List.of(new SensitiveString(key)), Optional.empty());
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Returns the public key ({@code age1...}) of the first identity. */
+    public String deriveRecipient() {
+        try {
+            var key = new SecretKeySpec(keys.getFirst().reveal().getBytes(UTF_8), "X25519");
+            return new X25519KeyFactory().translateKey(key).toString();
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Returns the text of an identity file. */
+    public SensitiveString format() {
+        return new SensitiveString(keys.stream().map(key -> key.reveal() + "\n").collect(Collectors.joining()));
     }
 
     public AgeDecryptionKeys withPassphrase(SensitiveString text) {

@@ -34,8 +34,9 @@ public final class AllowedSigners {
         this.signers = List.copyOf(signers);
     }
 
-    static AllowedSigners of(SshPublicKey key) throws BackupCryptoException {
-        return new AllowedSigners("the signing key", List.of(parseSigner(key.toString(), "the signing key")));
+    /** Returns signers that consist of one public key. {@code source} names its origin in messages. */
+    public static AllowedSigners of(String key, String source) throws BackupCryptoException {
+        return new AllowedSigners(source, List.of(parseSigner(key, source)));
     }
 
     /** Reads an allowed signers file, or a {@code .pub} key that is trusted for all principals and namespaces. */

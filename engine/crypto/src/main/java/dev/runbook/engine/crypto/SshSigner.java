@@ -8,10 +8,17 @@ import com.hierynomus.sshj.userauth.keyprovider.OpenSSHKeyV1KeyFile;
 import dev.runbook.api.model.SensitiveString;
 import java.io.IOException;
 import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.NoSuchAlgorithmException;
+import java.security.interfaces.EdECPrivateKey;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.Optional;
+import net.schmizz.sshj.common.Buffer;
 import net.schmizz.sshj.common.SecurityUtils;
 import net.schmizz.sshj.userauth.keyprovider.BaseFileKeyProvider;
 import net.schmizz.sshj.userauth.keyprovider.PKCS8KeyFile;
@@ -41,6 +48,49 @@ public final class SshSigner {
                     "cannot read the signing key " + file + " (" + e.getClass().getSimpleName() + ")",
                     "check the path and the file permissions");
         }
+        return parse(text, file.toString(), passphrase);
+    }
+
+    /** Returns a new Ed25519 private key in the format of {@code ssh-keygen}, as specified in OpenSSH's PROTOCOL.key. */
+    public static SensitiveString generateKey() {
+        KeyPair pair;
+        try {
+            pair = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
+        }
+        // The X.509 encoding ends with the 32 bytes of the key.
+        var encoded = pair.getPublic().getEncoded();
+        var publicKey = Arrays.copyOfRange(encoded, encoded.length - 32, encoded.length);
+        var blob = new Buffer.PlainBuffer()
+                .putString("ssh-ed25519")
+                .putString(publicKey)
+                .getCompactData();
+        var secret = new Buffer.PlainBuffer()
+                .putRawBytes(((EdECPrivateKey) pair.getPrivate()).getBytes().orElseThrow())
+                .putRawBytes(publicKey);
+        // The two check numbers matter only in an encrypted key. The comment pads the section to a multiple of 8 bytes.
+        var section = new Buffer.PlainBuffer()
+                .putUInt64(0)
+                .putRawBytes(blob)
+                .putString(secret.getCompactData())
+                .putString("runbook-store");
+        var file = new Buffer.PlainBuffer()
+                .putRawBytes("openssh-key-v1\0".getBytes(StandardCharsets.US_ASCII))
+                .putString("none")
+                .putString("none")
+                .putString("")
+                .putUInt32(1)
+                .putString(blob)
+                .putString(section.getCompactData());
+        return new SensitiveString("-----BEGIN OPENSSH PRIVATE KEY-----\n"
+                + Base64.getMimeEncoder(70, new byte[] {'\n'}).encodeToString(file.getCompactData())
+                + "\n-----END OPENSSH PRIVATE KEY-----\n");
+    }
+
+    /** Parses a private key. {@code file} names its origin in messages. */
+    public static SshSigner parse(String text, String file, Optional<SensitiveString> passphrase)
+            throws BackupCryptoException {
         BaseFileKeyProvider provider =
                 text.contains("BEGIN OPENSSH PRIVATE KEY") ? new OpenSSHKeyV1KeyFile() : new PKCS8KeyFile();
         var finder = passphrase
@@ -72,7 +122,12 @@ public final class SshSigner {
 
     /** Returns signers that consist of this key. */
     public AllowedSigners toAllowedSigners() throws BackupCryptoException {
-        return AllowedSigners.of(SshSignature.sign(new byte[0], "file", pair).key());
+        return AllowedSigners.of(formatPublicKey(), "the signing key");
+    }
+
+    /** Returns the public key as a line of a {@code .pub} file. */
+    public String formatPublicKey() throws BackupCryptoException {
+        return SshSignature.sign(new byte[0], "file", pair).key().toString();
     }
 
     /** Returns the ASCII-armored signature of a message, to be stored next to it in a {@code .sig} file. */

@@ -196,6 +196,15 @@ final class KnownHosts {
             return "SHA256:" + Base64.getEncoder().withoutPadding().encodeToString(hash);
         }
 
+        String format() {
+            var prefix = switch (marker) {
+                case NONE -> "";
+                case AUTHORITY -> "@cert-authority ";
+                case REVOKED -> "@revoked ";
+            };
+            return prefix + hosts + " " + type + " " + key;
+        }
+
         String location() {
             return file + ":" + line;
         }

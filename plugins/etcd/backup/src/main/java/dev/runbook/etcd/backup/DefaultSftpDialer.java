@@ -22,13 +22,23 @@ import net.schmizz.sshj.SSHClient;
 public record DefaultSftpDialer(SshConnector ssh, String user) implements SftpDialer {
     @Override
     public SSHClient dial(SftpLocation location) throws BackupStoreException {
+        try {
+            return ssh.login(location.host(), toConnection(location, user));
+        } catch (NodeUnreachableException e) {
+            throw BackupStoreException.forUnreachableStore(
+                    String.valueOf(e.getMessage()), rewriteConnectionHintForStoreUrl(e.advice()));
+        }
+    }
+
+    /** Returns the login for a store. {@code user} applies if the URL has none. */
+    public static HostConnectionConfig.SshConnection toConnection(SftpLocation location, String user) {
         var arguments = new ArrayList<String>();
         if (location.port() != 22) {
             arguments.addAll(List.of("-p", Integer.toString(location.port())));
         }
         location.user().ifPresent(name -> arguments.addAll(List.of("-l", name)));
         arguments.add(location.host());
-        var connection = new HostConnectionConfig.SshConnection(
+        return new HostConnectionConfig.SshConnection(
                 location.host(),
                 location.port(),
                 location.user().orElse(user),
@@ -38,12 +48,6 @@ public record DefaultSftpDialer(SshConnector ssh, String user) implements SftpDi
                 List.of(),
                 new HostConnectionConfig.PrivilegeEscalation.NoPrivilegeEscalation(),
                 arguments);
-        try {
-            return ssh.login(location.host(), connection);
-        } catch (NodeUnreachableException e) {
-            throw BackupStoreException.forUnreachableStore(
-                    String.valueOf(e.getMessage()), rewriteConnectionHintForStoreUrl(e.advice()));
-        }
     }
 
     /** Rewrites a connection hint so that it refers to the store's URL instead of the inventory. */

@@ -125,6 +125,23 @@ public sealed interface BackupJsonOutput extends JsonOutputRecord.PluginJsonOutp
     @Doc("The status of the backups of one cluster.")
     record BackupStatus(
             String cluster,
+            @Doc("`protected`, `at-risk` or `unknown`.") String verdict,
+
+            @Doc("The first reason why the cluster is not protected, such as `too-old`.")
+            Optional<String> cause,
+
+            @Doc("That reason as text.") Optional<String> reason,
+            @Doc("What to do about that reason.") Optional<String> fix,
+
+            @Doc("The start of the newest period without a gap in the shipped log.")
+            Optional<Instant> recoverableFrom,
+
+            @Doc("The time before which the store has every acknowledged write.")
+            Optional<Instant> recoverableUntil,
+
+            @Doc("The duration of the last successful drill, in milliseconds.")
+            Optional<Long> drillMillis,
+
             long backups,
             @Doc("The total size of all backups, in bytes.") long bytes,
             @Doc("The name of the newest complete backup.") Optional<String> latest,

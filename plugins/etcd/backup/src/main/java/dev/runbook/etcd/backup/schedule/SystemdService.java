@@ -16,11 +16,12 @@ public record SystemdService(
     /** Returns the unit of a service that starts with the machine, and is restarted whenever it exits. */
     public String renderDaemon() throws InvalidScheduleException {
         return render("exec", """
-            Restart=always
-            RestartSec=10
-            # Java exits with this status after SIGTERM.
-            SuccessExitStatus=143
-            """) + "\n[Install]\nWantedBy=multi-user.target\n";
+                Restart=always
+                RestartSec=10
+                # Java exits with this status after SIGTERM.
+                SuccessExitStatus=143
+                RuntimeDirectory=%s
+                """.formatted(name)) + "\n[Install]\nWantedBy=multi-user.target\n";
     }
 
     String renderOneShot(Duration timeout) throws InvalidScheduleException {

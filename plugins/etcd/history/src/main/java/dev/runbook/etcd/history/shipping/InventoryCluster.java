@@ -19,6 +19,7 @@ import dev.runbook.etcd.backup.catalog.BackupException;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.gather.ClusterFactCollector;
 import dev.runbook.etcd.cluster.lineage.ClusterRecord;
+import dev.runbook.etcd.cluster.lineage.CurrentCluster;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.cluster.model.KubeadmFiles;
 import dev.runbook.etcd.cluster.planning.MemberDiagnostics;
@@ -138,6 +139,11 @@ public final class InventoryCluster implements ShippedCluster {
 
     private List<String> listMemberHosts() {
         return groups.getOrDefault("etcd", List.copyOf(fleet.nodes().keySet()));
+    }
+
+    /** Returns the answer of the last examination. */
+    public CurrentCluster findLastAnswer() {
+        return facts.findCurrent();
     }
 
     /** Throws if sudo would record the log on every member's host. Those members would only seem to be down. */

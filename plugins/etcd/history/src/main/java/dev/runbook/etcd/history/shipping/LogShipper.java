@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * shippers therefore need no election, and cannot extend one history in two directions.
  *
  * <p>A round lists nothing. The slow work runs on another thread, so that it delays no round: the hourly piece, the
- * check of the store, and the backups that do not begin a history. Only one thread may call the methods.
+ * check of the store, and the backups that do not begin a history. Only one thread may run the rounds.
  */
 public final class LogShipper implements AutoCloseable {
     public static final Duration ROUND_INTERVAL = Duration.ofSeconds(5);
@@ -68,6 +68,7 @@ public final class LogShipper implements AutoCloseable {
     private Instant lastWatch = Instant.EPOCH;
     private Instant lastMerge = Instant.EPOCH;
     private String failedHost = "";
+    private String lastFailure = "";
     private CompletableFuture<Void> maintenance = CompletableFuture.completedFuture(null);
 
     private volatile String lastNote = "";
@@ -129,8 +130,24 @@ public final class LogShipper implements AutoCloseable {
         } catch (IOException | NodeUnreachableException | MemberUnreachableException e) {
             failedHost = session == null || e instanceof BackupStoreException ? failedHost : session.host();
             endSession();
-            note("warning: nothing is being shipped: " + describe(e) + ". Trying again.");
+            lastFailure = describe(e);
+            note("warning: nothing is being shipped: " + lastFailure + ". Trying again.");
             return false;
+        }
+    }
+
+    /** Returns why {@link #runRound} last returned false. */
+    public String lastFailure() {
+        return lastFailure;
+    }
+
+    /** Takes a backup, unless a run is active or a backup has just been taken. Any thread may call this method. */
+    public void takeBackup(String reason) throws IOException {
+        try {
+            backUp(reason, cluster.examine());
+        } finally {
+            // The examination has hidden any change of the hosts from the next watch.
+            isCheckDue = true;
         }
     }
 

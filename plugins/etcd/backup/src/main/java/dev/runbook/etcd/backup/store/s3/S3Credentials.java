@@ -91,7 +91,7 @@ record S3Credentials(AwsCredentialsProvider source, String description, String h
         return !setting.getStringValue().orElse("").isBlank();
     }
 
-    private static Optional<Profile> findProfile(String name) throws BackupStoreException {
+    static Optional<Profile> findProfile(String name) throws BackupStoreException {
         try {
             return ProfileFile.defaultProfileFile().profile(name);
         } catch (IllegalArgumentException e) {

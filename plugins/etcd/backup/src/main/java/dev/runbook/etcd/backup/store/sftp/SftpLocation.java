@@ -16,7 +16,7 @@ import java.util.Set;
  */
 public record SftpLocation(
         Optional<String> user, String host, int port, Optional<Path> key, String directory, String query) {
-    static SftpLocation parse(String text) throws BackupStoreException {
+    public static SftpLocation parse(String text) throws BackupStoreException {
         var url = BackupStoreUrl.parse(text, Set.of("key"));
         if (url.host().isEmpty() || url.path().isEmpty()) {
             throw BackupStoreException.forInvalidArgument(

@@ -1,0 +1,4 @@
+# The inventory with which `runbook protect` installs its service.
+all:
+  hosts:
+    localhost: {ansible_connection: local}

@@ -1,0 +1,43 @@
+package dev.runbook.etcd.history.protection;
+
+import dev.runbook.etcd.backup.BackupName;
+import java.nio.file.Path;
+
+/** The names and paths of the service that protects a cluster. The cluster's name is the last directory of its store. */
+public record ServiceLayout(String cluster) {
+    /** The file in the runtime directory that has one line for each failing duty. */
+    public static final String PROBLEMS = "problems";
+
+    /** Exists once the service ships the log, and the store has a backup with the present keys. */
+    public static final String READY = "ready";
+
+    /** Asks for a drill. Unless the file is empty, it is the recovery file, and the drill uses no other key. */
+    public static final String DRILL_REQUEST = "drill-request";
+
+    /** Replaces the request. The file is empty if the drill has passed, and otherwise has its output. */
+    public static final String DRILL_RESULT = "drill-result";
+
+    public static ServiceLayout ofStore(String url) {
+        return new ServiceLayout(BackupName.parseClusterName(url));
+    }
+
+    public String name() {
+        return "runbook-protect-" + cluster;
+    }
+
+    public Path unitFile() {
+        return Path.of("/etc/systemd/system", name() + ".service");
+    }
+
+    public Path configDirectory() {
+        return Path.of("/etc/runbook", cluster);
+    }
+
+    public Path inventory() {
+        return configDirectory().resolve("inventory.yml");
+    }
+
+    public Path runtimeDirectory() {
+        return Path.of("/run", name());
+    }
+}

@@ -1,0 +1,120 @@
+package dev.runbook.etcd.history.protection;
+
+import com.google.common.collect.Sets;
+import dev.runbook.etcd.backup.BackupCheckResult;
+import dev.runbook.etcd.backup.BackupManifest;
+import dev.runbook.etcd.backup.BackupSide;
+import dev.runbook.etcd.backup.LossReport;
+import dev.runbook.etcd.backup.catalog.Backup;
+import dev.runbook.etcd.backup.catalog.BackupPart;
+import dev.runbook.etcd.history.archive.RecoverableWindow;
+import dev.runbook.etcd.history.store.ClusterBackupCatalog;
+import dev.runbook.etcd.history.store.StoredLog;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * What one reading of a store shows about a cluster.
+ *
+ * @param newest the newest backup of any side whose upload has ended, even if it is damaged
+ * @param base the backup with which a restore of the newest write begins
+ * @param period the newest period without a gap, if a shipped log continues {@code base}
+ * @param gap why the store cannot restore the last entry that it shows
+ * @param missingKeys since when the hosts have a key that no backup has
+ * @param doubt why the store does not show which backup is the current one
+ * @param checks the results of all checks, oldest first
+ */
+public record StoreSummary(
+        String cluster,
+        Optional<Backup> newest,
+        Optional<Backup> base,
+        Optional<RecoverableWindow> period,
+        Optional<String> gap,
+        Optional<Instant> missingKeys,
+        Optional<LossReport> loss,
+        Optional<String> doubt,
+        List<BackupCheckResult> checks) {
+
+    static StoreSummary of(ClusterBackupCatalog cluster, StoredLog log, String url, Instant now) {
+        var backups = new ArrayList<>(cluster.backups());
+        backups.removeIf(backup -> backup.futureDated() || isBeingWritten(backup, now));
+        var newest = backups.stream().findFirst();
+        var base = cluster.streamReliableBackups().filter(backups::contains).findFirst();
+        var period = base.flatMap(log::findPeriod)
+                .map(own -> log.listPeriods().stream()
+                        .filter(longer -> longer.lastIndex() == own.lastIndex()
+                                && longer.window()
+                                        .clusterId()
+                                        .equals(own.window().clusterId())
+                                && longer.window().end().equals(own.window().end()))
+                        .findFirst()
+                        .orElse(own)
+                        .window());
+        var doubt = newest.flatMap(Backup::readFailure)
+                .map(Throwable::getMessage)
+                .or(() -> newest.filter(backup -> !log.sides().isCurrent(backup))
+                        .flatMap(Backup::findSnapshotContent)
+                        .flatMap(BackupManifest.Snapshot::side)
+                        .filter(side -> side.standing() == BackupSide.Standing.UNKNOWN)
+                        .map(_ -> "the cluster has split, and no record shows which side is current"));
+        return new StoreSummary(
+                cluster.name(),
+                newest,
+                base,
+                period,
+                log.findGap(),
+                log.findMissingKeys(),
+                cluster.findLossOfNewestBackup(url),
+                doubt,
+                cluster.listCheckResults());
+    }
+
+    /** The manifest of the snapshot publishes a backup, and the host files follow it. */
+    private static boolean isBeingWritten(Backup backup, Instant now) {
+        Predicate<BackupPart> lacksManifest =
+                part -> part.manifest() instanceof BackupPart.ManifestState.MissingManifest;
+        return backup.readFailure().isEmpty()
+                && (backup.snapshot().filter(lacksManifest.negate()).isEmpty()
+                        || (backup.parts().stream().anyMatch(lacksManifest)
+                                && backup.objects().stream()
+                                        .anyMatch(object -> !ProtectionVerdict.isOlder(
+                                                Optional.of(object.modified()), Duration.ofMinutes(1), now))));
+    }
+
+    /** Returns the time before which the store has every acknowledged write. */
+    public Optional<Instant> findNewestPoint() {
+        return period.map(RecoverableWindow::end)
+                .or(() -> base.map(backup -> backup.name().taken()));
+    }
+
+    public Optional<BackupCheckResult> findLastDrill() {
+        return checks.reversed().stream()
+                .filter(check -> check.kind() == BackupCheckResult.CheckLevel.DRILLED && check.passed())
+                .findFirst();
+    }
+
+    /** Returns the number of members whose host files a backup lacks. */
+    static int countMissingHostFiles(Backup backup) {
+        int members = backup.findSnapshotContent()
+                .map(snapshot -> snapshot.members().size())
+                .orElse(1);
+        int saved = (int) backup.hostFileParts().stream()
+                .filter(part -> part.findProblem().isEmpty())
+                .count();
+        return Math.max(members, backup.hostFileParts().size()) - saved;
+    }
+
+    /** Returns the keys to which every part of a backup is encrypted. */
+    public static Set<String> listRecipients(Backup backup) {
+        return backup.parts().stream()
+                .flatMap(part -> part.parsedManifest().stream())
+                .map(manifest -> Set.copyOf(manifest.stored().recipients()))
+                .reduce(Sets::intersection)
+                .orElse(Set.of());
+    }
+}

@@ -1,0 +1,170 @@
+package dev.runbook.etcd.history.protection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.etcd.backup.BackupCheckResult;
+import dev.runbook.etcd.backup.BackupManifest;
+import dev.runbook.etcd.backup.BackupName;
+import dev.runbook.etcd.backup.LossReport;
+import dev.runbook.etcd.backup.catalog.Backup;
+import dev.runbook.etcd.backup.catalog.BackupPart;
+import dev.runbook.etcd.backup.store.StoredObject;
+import dev.runbook.etcd.history.archive.RecoverableWindow;
+import dev.runbook.etcd.history.archive.Timeline;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ProtectionVerdictTest {
+    private static final Instant NOW = Instant.parse("2027-01-09T12:00:00Z");
+    private static final ProtectionSettings SETTINGS = ProtectionSettings.DEFAULTS
+            .with(Setting.ENCRYPT_TO, List.of("recovery", "service"))
+            .with(Setting.IDENTITY, List.of("/service.key"));
+
+    /** Describes a protected cluster of two members, apart from one fault. */
+    private static StoreSummary describeStore(String fault) {
+        var taken = NOW.minus(Duration.ofHours(fault.equals("old backup") ? 6 : 5));
+        var name = new BackupName("prod", taken, 7, "");
+        var keys = switch (fault) {
+            case "plain" -> List.<String>of();
+            case "other key" -> List.of("service");
+            case "new service key" -> List.of("recovery");
+            default -> List.of("recovery", "service");
+        };
+        var members =
+                List.of(new BackupManifest.Member("1", "a", List.of()), new BackupManifest.Member("2", "b", List.of()));
+        var snapshot = new BackupManifest.Snapshot(
+                "a",
+                "3.5",
+                "c1",
+                members,
+                7,
+                Optional.empty(),
+                new TreeMap<>(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(9L),
+                Optional.empty());
+        var parts = new ArrayList<>(List.of(createPart(name, "db", keys, snapshot)));
+        for (var host : fault.equals("host missing") ? List.of("a") : List.of("a", "b")) {
+            parts.add(createPart(name, host, keys, new BackupManifest.Files(host, "kubeadm", new TreeMap<>())));
+        }
+        var drill = new BackupCheckResult(
+                1,
+                name.baseName(),
+                BackupCheckResult.CheckLevel.DRILLED,
+                NOW.minus(Duration.ofHours(fault.equals("old drill") ? 48 : fault.equals("missed drill") ? 47 : 23)),
+                true,
+                "",
+                Optional.empty(),
+                Optional.of(
+                        fault.equals("unreadable objects")
+                                ? BackupCheckResult.TrialResult.FOUND_ERRORS
+                                : BackupCheckResult.TrialResult.PASSED));
+        var check = new BackupCheckResult(
+                1,
+                name.baseName(),
+                BackupCheckResult.CheckLevel.VERIFIED,
+                NOW.minus(Duration.ofMinutes(fault.equals("old check") ? 45 : 44)),
+                true,
+                "",
+                Optional.empty(),
+                Optional.empty());
+        var backup = new Backup("", name, parts, List.of(check), List.of(), false, Optional.empty());
+        var damaged = new Backup(
+                "",
+                name,
+                List.of(new BackupPart("db", Optional.empty(), parts.getFirst().manifest(), true)),
+                List.of(),
+                List.of(),
+                false,
+                Optional.empty());
+        var end = NOW.minusSeconds(fault.equals("stale") ? 300 : fault.equals("future") ? -300 : 299);
+        return new StoreSummary(
+                "prod",
+                Optional.of(fault.equals("damaged") ? damaged : backup).filter(_ -> !fault.equals("empty")),
+                Optional.of(backup).filter(_ -> !fault.equals("empty")),
+                Optional.of(new RecoverableWindow(7, 8, taken, end, "c1", Timeline.Standing.OTHER))
+                        .filter(_ -> !fault.equals("no log")),
+                Optional.of("a gap").filter(_ -> fault.equals("gap")),
+                Optional.of(NOW).filter(_ -> fault.equals("new CA")),
+                Optional.of(new LossReport("/prod", "b", List.of("a"), Optional.empty(), new TreeMap<>()))
+                        .filter(_ -> fault.equals("loss")),
+                Optional.of("a split").filter(_ -> fault.equals("split")),
+                fault.equals("no drill") ? List.of(check) : List.of(drill, check));
+    }
+
+    private static BackupPart createPart(
+            BackupName name, String part, List<String> keys, BackupManifest.BackupContent content) {
+        var manifest = new BackupManifest(
+                1,
+                name.baseName(),
+                part,
+                name.taken(),
+                new BackupManifest.StoredObjectInfo(part, 1, "", 1, "", keys),
+                content,
+                new BackupManifest.CreatorInfo("", "", ""),
+                Optional.empty());
+        return new BackupPart(
+                part,
+                Optional.of(new StoredObject(part, 1, name.taken())),
+                new BackupPart.ManifestState.ParsedManifest(manifest),
+                true);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "none,               PROTECTED,",
+        "missed drill,       PROTECTED,",
+        "new service key,    PROTECTED,",
+        "split,              UNKNOWN, STORE_UNCLEAR",
+        "loss,               AT_RISK, DATA_LOST",
+        "empty,              AT_RISK, NO_BACKUP",
+        "damaged,            AT_RISK, BACKUP_DAMAGED",
+        "plain,              AT_RISK, NOT_ENCRYPTED",
+        "other key,          AT_RISK, NOT_ENCRYPTED",
+        "gap,                AT_RISK, LOG_HAS_GAP",
+        "no log,             AT_RISK, NO_LOG",
+        "new CA,             AT_RISK, KEYS_MISSING",
+        "stale,              AT_RISK, TOO_OLD",
+        "future,             AT_RISK, TOO_OLD",
+        "host missing,       AT_RISK, HOST_FILES_MISSING",
+        "no drill,           AT_RISK, DRILL_OVERDUE",
+        "old drill,          AT_RISK, DRILL_OVERDUE",
+        "unreadable objects, AT_RISK, OBJECTS_UNREADABLE"
+    })
+    void namesFirstCause(String fault, ProtectionVerdict.State state, ProtectionVerdict.@Nullable Cause cause) {
+        var verdict = ProtectionVerdict.decide(describeStore(fault), SETTINGS, NOW);
+
+        assertThat(verdict.state()).isEqualTo(state);
+        assertThat(verdict.risk().map(ProtectionVerdict.Risk::cause)).isEqualTo(Optional.ofNullable(cause));
+        assertThat(new VerdictFormatter(verdict, "/backups/prod").findFix().isPresent())
+                .isEqualTo(cause != null);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "none,            PRUNING",
+        "empty,           BACKUP",
+        "old backup,      BACKUP PRUNING",
+        "damaged,         BACKUP PRUNING",
+        "new service key, BACKUP PRUNING",
+        "old check,       VERIFICATION PRUNING",
+        "missed drill,    DRILL PRUNING",
+        "no drill,        DRILL PRUNING"
+    })
+    void derivesDueDutiesFromStore(String fault, String duties) {
+        assertThat(Stream.of(Duty.values())
+                        .filter(duty -> duty.isDue(describeStore(fault), SETTINGS, NOW))
+                        .map(Duty::name))
+                .containsExactly(duties.split(" ", -1));
+    }
+}

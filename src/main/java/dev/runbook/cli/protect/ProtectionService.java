@@ -1,0 +1,237 @@
+package dev.runbook.cli.protect;
+
+import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.cli.backups.ShippingLoop;
+import dev.runbook.cli.inventory.BackupStoreConnector;
+import dev.runbook.cli.terminal.AtomicFile;
+import dev.runbook.cli.terminal.StateDirectory;
+import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.engine.controller.caller.UsageException;
+import dev.runbook.engine.formats.io.DurableFile;
+import dev.runbook.engine.formats.text.EnumNames;
+import dev.runbook.etcd.backup.BackupName;
+import dev.runbook.etcd.backup.catalog.BackupException;
+import dev.runbook.etcd.history.protection.Duty;
+import dev.runbook.etcd.history.protection.ProtectionSettings;
+import dev.runbook.etcd.history.protection.ProtectionStatus;
+import dev.runbook.etcd.history.protection.ServiceLayout;
+import dev.runbook.etcd.history.protection.Setting;
+import dev.runbook.etcd.history.protection.StoreSummary;
+import dev.runbook.etcd.history.protection.VerdictFormatter;
+import dev.runbook.etcd.history.shipping.DataLossException;
+import dev.runbook.etcd.history.shipping.InventoryCluster;
+import dev.runbook.etcd.history.shipping.LogShipper;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/** The shipper with the other routine duties. Each round starts the work that is due, and waits for none of it. */
+final class ProtectionService implements ShippingLoop.Round, AutoCloseable {
+    private static final Duration VERDICT_INTERVAL = Duration.ofMinutes(1);
+
+    /** Gives {@code protect} the time to ask for the first drill, and keeps a service that crashes from drilling. */
+    private static final Duration FIRST_DRILL_DELAY = Duration.ofMinutes(1);
+
+    private static final String DRILL = EnumNames.toKebabCase(Duty.DRILL);
+
+    private final Terminal terminal;
+    private final BackupStoreConnector stores;
+    private final ProtectionSettings settings;
+    private final String store;
+    private final ServiceCommands commands;
+    private final Path runtimeDirectory;
+    private final Workers workers;
+    private final Map<Duty, Instant> lastAttempts = new ConcurrentHashMap<>();
+    private final AtomicReference<@Nullable Thread> cancellableDrill = new AtomicReference<>();
+    private volatile Instant lastVerdictTime = Instant.EPOCH;
+    private volatile boolean isShipping;
+    private String lastVerdict = "";
+
+    ProtectionService(Terminal terminal, BackupStoreConnector stores, List<Path> inventories) throws IOException {
+        this.terminal = terminal;
+        this.stores = stores;
+        settings = stores.keys().declared();
+        store = settings.findStore().orElseThrow();
+        var directory =
+                new StateDirectory(terminal.environment()).resolveServiceDirectory(BackupName.parseClusterName(store));
+        DurableFile.createPrivateDirectories(directory);
+        commands = new ServiceCommands(stores.connections(), inventories, directory);
+        runtimeDirectory =
+                terminal.environment().findPathVariable("RUNTIME_DIRECTORY").orElse(directory);
+        workers = new Workers(terminal, runtimeDirectory.resolve(ServiceLayout.PROBLEMS));
+        lastAttempts.put(Duty.DRILL, now().minus(Duty.DRILL.pause()).plus(FIRST_DRILL_DELAY));
+    }
+
+    private Instant now() {
+        return terminal.environment().clock().instant();
+    }
+
+    @Override
+    public boolean run(LogShipper shipper, InventoryCluster cluster) {
+        var failure = ship(shipper);
+        isShipping = failure.isEmpty();
+        if (workers.record("shipping", failure)) {
+            lastVerdictTime = Instant.EPOCH;
+        }
+        if (hasPassed(lastVerdictTime, VERDICT_INTERVAL) && !workers.isRunning("verdict")) {
+            lastVerdictTime = now();
+            workers.start("verdict", () -> judge(shipper, cluster));
+        }
+        if (Files.exists(runtimeDirectory.resolve(ServiceLayout.DRILL_REQUEST))) {
+            workers.start(DRILL, () -> answerDrillRequest(cluster));
+        }
+        if (cancellableDrill.get() != null) {
+            workers.start(
+                    "watch for other runs",
+                    () -> cluster.findActiveRun()
+                            .map(_ -> cancellableDrill.getAndSet(null))
+                            .ifPresent(Thread::interrupt));
+        }
+        return isShipping;
+    }
+
+    /** Unlike {@code backups ship}, the service outlasts these faults, so it continues once the operator has dealt with them. */
+    private Optional<String> ship(LogShipper shipper) {
+        String failure;
+        try {
+            return shipper.runRound() ? Optional.empty() : Optional.of(shipper.lastFailure());
+        } catch (DataLossException e) {
+            failure = String.join("\n", e.report().formatLines(""));
+        } catch (BackupException e) {
+            failure = e.getMessage() + "; " + e.hint();
+        }
+        if (workers.record("shipping", Optional.of(failure))) {
+            terminal.printNote("warning: nothing is being shipped: " + failure);
+        }
+        return Optional.of(failure);
+    }
+
+    private boolean hasPassed(Instant since, Duration time) {
+        return Duration.between(since, now()).abs().compareTo(time) >= 0;
+    }
+
+    private void judge(LogShipper shipper, InventoryCluster cluster) throws IOException {
+        var status = ProtectionStatus.read(stores, store, settings, now());
+        var verdict = new VerdictFormatter(status.verdict(), store).describe();
+        if (!verdict.equals(lastVerdict)) {
+            lastVerdict = verdict;
+            terminal.printNote(status.catalog().name() + ": " + verdict);
+        }
+        var metrics = settings.find(Setting.METRICS).map(Path::of).orElse(runtimeDirectory.resolve("metrics.prom"));
+        workers.start(
+                "update of the metrics",
+                () -> AtomicFile.writePublic(metrics, ProtectionStatus.renderMetrics(List.of(status), now())));
+        var heartbeat =
+                settings.find(Setting.HEARTBEAT).or(() -> terminal.environment().findVariable(Heartbeat.VARIABLE));
+        if (isShipping && status.verdict().risk().isEmpty() && heartbeat.isPresent()) {
+            workers.start(
+                    "heartbeat",
+                    () -> Heartbeat.send(heartbeat.get(), terminal.environment().variables()));
+        }
+        startDueWork(status.verdict().store(), shipper, cluster);
+    }
+
+    private void startDueWork(StoreSummary summary, LogShipper shipper, InventoryCluster cluster) throws IOException {
+        var now = now();
+        if (Duty.BACKUP.isDue(summary, settings, now)) {
+            start(Duty.BACKUP, () -> backUp(shipper, "it is due"));
+        } else if (cluster.findLastAnswer()
+                .current()
+                .filter(side -> Duty.isBackupOutdated(summary, side))
+                .isPresent()) {
+            start(Duty.BACKUP, () -> backUp(shipper, "the newest backup does not match the members"));
+        } else if (isShipping) {
+            Files.write(runtimeDirectory.resolve(ServiceLayout.READY), new byte[0]);
+        }
+        if (Duty.VERIFICATION.isDue(summary, settings, now)) {
+            start(Duty.VERIFICATION, () -> commands.runOnStore("verify", List.of()));
+        }
+        // Pruning could delete the backup that a drill or an operator's restore is reading.
+        if (workers.isRunning(DRILL) || cluster.findActiveRun().isPresent()) {
+            return;
+        }
+        if (Duty.PRUNING.isDue(summary, settings, now)) {
+            start(Duty.PRUNING, () -> commands.runOnStore("prune", List.of("--yes")));
+        }
+        if (!workers.isRunning(EnumNames.toKebabCase(Duty.PRUNING)) && Duty.DRILL.isDue(summary, settings, now)) {
+            start(Duty.DRILL, () -> drill(cluster, List.of()));
+        }
+    }
+
+    private void start(Duty duty, Workers.Work work) {
+        var name = EnumNames.toKebabCase(duty);
+        if (hasPassed(lastAttempts.getOrDefault(duty, Instant.EPOCH), duty.pause()) && !workers.isRunning(name)) {
+            lastAttempts.put(duty, now());
+            workers.start(name, () -> {
+                try {
+                    work.run();
+                } finally {
+                    lastVerdictTime = Instant.EPOCH;
+                }
+            });
+        }
+    }
+
+    private void backUp(LogShipper shipper, String reason) throws IOException {
+        shipper.takeBackup(reason);
+        lastAttempts.remove(Duty.VERIFICATION);
+    }
+
+    private void answerDrillRequest(InventoryCluster cluster) throws IOException, UsageException {
+        var request = runtimeDirectory.resolve(ServiceLayout.DRILL_REQUEST);
+        var options = Files.size(request) == 0 ? List.<String>of() : List.of("--identity", request.toString());
+        lastAttempts.put(Duty.DRILL, now());
+        var failure = workers.attempt(DRILL, () -> drill(cluster, options));
+        AtomicFile.writePrivate(runtimeDirectory.resolve(ServiceLayout.DRILL_RESULT), failure.orElse(""));
+        Files.deleteIfExists(request);
+        lastVerdictTime = Instant.EPOCH;
+        if (failure.isPresent()) {
+            throw new IOException(failure.get());
+        }
+    }
+
+    private void drill(InventoryCluster cluster, List<String> keyOptions) throws IOException {
+        commands.rollBackUnfinishedRuns();
+        var answer = cluster.examine().answer();
+        var side = answer.current().filter(_ -> answer.sides().size() == 1);
+        if (side.filter(found -> found.listMissingMembers().isEmpty()
+                        && found.listServingHosts().equals(found.hosts()))
+                .isEmpty()) {
+            throw new IOException("it was skipped, because not every member serves the cluster; run "
+                    + SuggestedCommand.of("doctor").withInventory().inBackticks());
+        }
+        var options = new ArrayList<>(List.of("--drill", "-e", "members=1"));
+        options.addAll(keyOptions);
+        if (settings.find(Setting.ALLOW).isPresent()) {
+            options.addAll(List.of("-e", "allow=" + String.join(",", settings.list(Setting.ALLOW))));
+        }
+        terminal.printNote("Starting a drill.");
+        cancellableDrill.set(Thread.currentThread());
+        try {
+            commands.runOnStore("verify", options);
+            terminal.printNote("The drill has passed.");
+        } catch (InterruptedIOException _) {
+            lastAttempts.remove(Duty.DRILL);
+            throw new IOException("it has given way to a run on the hosts, and is repeated after that run");
+        } finally {
+            cancellableDrill.set(null);
+            Thread.interrupted();
+            commands.rollBackUnfinishedRuns();
+        }
+    }
+
+    @Override
+    public void close() {
+        workers.close();
+    }
+}

@@ -1,0 +1,65 @@
+package dev.runbook.cli.protect;
+
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.engine.controller.caller.UsageException;
+import dev.runbook.engine.crypto.AllowedSigners;
+import dev.runbook.etcd.backup.store.BackupStore;
+import dev.runbook.etcd.cluster.lineage.CurrentCluster;
+import dev.runbook.etcd.history.protection.ProtectionSettings;
+import dev.runbook.etcd.history.protection.ProtectionStatus;
+import dev.runbook.etcd.history.protection.Setting;
+import dev.runbook.etcd.history.protection.StoreSummary;
+import dev.runbook.etcd.history.store.BackupPruner;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Refuses a store in which the service would mix two clusters, strand earlier backups or delete them unasked. */
+record StoreCheck(BackupStore store, ProtectionSettings settings, Instant now) {
+    static final String BACKUPS_EXPIRE = "backups-expire";
+
+    void requireSameCluster(CurrentCluster answer, AllowedSigners signers) throws IOException, UsageException {
+        var newest = ProtectionStatus.readCluster(store, Optional.empty(), now).findNewestCompleteBackup();
+        if (newest.isEmpty()) {
+            return;
+        }
+        var id = newest.get().findSnapshotContent().orElseThrow().clusterId();
+        if (!answer.current().orElseThrow().clusterId().equals(id)
+                && !answer.lineage().isReplaced(id)) {
+            throw new UsageException(store.url() + " has the backups of cluster " + id + ", from which "
+                    + answer.current().orElseThrow().describe()
+                    + " does not descend; choose another directory with --to");
+        }
+        var recipients = StoreSummary.listRecipients(newest.get());
+        if (!recipients.isEmpty() && !recipients.contains(settings.get(Setting.ENCRYPT_TO))) {
+            throw new UsageException(
+                    "the backups in " + store.url()
+                            + " are encrypted to another key; pass their recovery file or age key with --identity, or choose another directory with --to");
+        }
+        if (ProtectionStatus.readCluster(store, Optional.of(signers), now).backups().stream()
+                .filter(backup -> backup.name().equals(newest.get().name()))
+                .flatMap(backup -> backup.parts().stream())
+                .anyMatch(part -> part.signed() && part.isUntrusted())) {
+            throw new UsageException(
+                    "the backups in " + store.url()
+                            + " are signed with another key; pass their recovery file with --identity, or that key with -e sign_with=FILE");
+        }
+    }
+
+    void requireNoExpiry(AllowedSigners signers) throws IOException, UsageException {
+        var expired = new BackupPruner(ProtectionStatus.readCluster(store, Optional.of(signers), now))
+                .decideWhichBackupsToKeep(settings.toRetentionPolicy(), now).stream()
+                        .filter(decision -> !decision.kept())
+                        .map(decision -> decision.backup().name().baseName())
+                        .toList();
+        if (!expired.isEmpty()) {
+            throw new UsageException(Problem.onCommandLine(
+                    BACKUPS_EXPIRE,
+                    "the service would delete these backups: " + String.join(", ", expired),
+                    "to keep them, raise keep_daily or keep_weekly with -e, or choose another directory. To delete them, run "
+                            + SuggestedCommand.repeatWith("allow=" + BACKUPS_EXPIRE)
+                                    .inBackticks()));
+        }
+    }
+}
