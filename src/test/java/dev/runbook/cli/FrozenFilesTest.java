@@ -17,7 +17,9 @@ import dev.runbook.etcd.backup.catalog.BackupVerifier;
 import dev.runbook.etcd.backup.store.directory.FileSystemBackupStore;
 import dev.runbook.etcd.cluster.facts.file.FactsFile;
 import dev.runbook.etcd.core.history.ChangeFile;
+import dev.runbook.etcd.history.select.SideEvidence;
 import dev.runbook.etcd.history.store.BackupFinder;
+import dev.runbook.etcd.history.store.StoreSource;
 import java.io.IOException;
 import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
@@ -91,7 +93,8 @@ class FrozenFilesTest {
         var now = Instant.parse("2027-01-01T00:00:00Z");
         var signers = Optional.of(AllowedSigners.read(BACKUP.resolve("signing.key.pub")));
         try (var store = new FileSystemBackupStore(BACKUP.resolve("prod"))) {
-            var backup = BackupFinder.findBackup(store, new BackupSelector.LatestBackupSelector(true), signers, now)
+            var backup = new BackupFinder(new StoreSource(store, signers, now), SideEvidence.NONE)
+                    .find(new BackupSelector.LatestBackupSelector(true))
                     .backup();
             var fetcher = new BackupFetcher(
                     store, AgeDecryptionKeys.read(BACKUP.resolve("backup.key")), signers, (_, _, _) -> {});
@@ -101,7 +104,7 @@ class FrozenFilesTest {
             assertThat(check.passed()).as(check.result()).isTrue();
             assertThat(check.result())
                     .contains("revision 3; KV hash 1839523474 matches", "files of 3 hosts", "every part is signed");
-            assertThat(fetcher.fetchHostArchives(backup).values())
+            assertThat(fetcher.fetchHostFiles(backup).values())
                     .allSatisfy(host -> assertThat(host.archive()
                                     .readFileText("/etc/default/etcd")
                                     .orElseThrow())

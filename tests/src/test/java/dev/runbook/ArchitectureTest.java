@@ -31,6 +31,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -145,7 +146,7 @@ class ArchitectureTest {
                         "MemberDataFactCollector.read",
                         "RecoverableData.fingerprint",
                         "SnapshotMetadataCollector.collectMetadata",
-                        "StoredLog.findPeriod",
+                        "RecoverablePoints.findPeriod",
                         "TimelineReader.replay",
                         "VerificationPlanner.computeExpectedStateAfterJoin",
                         "WriteAheadLog.addRecord",
@@ -163,6 +164,65 @@ class ArchitectureTest {
                         "SimulatedCluster.changeLeader",
                         "SimulatedCluster.formsQuorum",
                         "TemporaryClusterSimulator.findLeader");
+    }
+
+    /** Other code asks the module {@code history} what can be recovered, so that each rule exists once. */
+    @Test
+    void allowsOnlyHistoryToReadSourcesAndToRankPoints() {
+        var sources = Set.of(
+                "BackupStore.list",
+                "BackupStore.listEarlierVersions",
+                "BackupStore.listOriginals",
+                "BackupStore.delete",
+                "ClusterArchive.open",
+                "ClusterArchive.download",
+                "Timeline.read",
+                "RemoteWal.readFrom",
+                "RemoteWalFollower.readTo",
+                "Reader.readFrom",
+                "LogPiece.parse",
+                "LogPiece.BY_END",
+                "LogPiece.BY_RANGE",
+                "BackupName.OLDEST_FIRST",
+                "Backup.isNewerThan",
+                "RetentionEvaluator.decideRetention",
+                "ReplayWindowFinder.find");
+        var users = new TreeSet<String>();
+        var used = new TreeSet<String>();
+        for (var type : ALL) {
+            for (var access : type.getAccessesFromSelf()) {
+                var target = access.getTargetOwner().getSimpleName() + "." + access.getName();
+                if (sources.contains(target) && !type.equals(access.getTargetOwner())) {
+                    used.add(target);
+                    if (!type.getPackageName().startsWith("dev.runbook.etcd.history.")) {
+                        users.add(type.getSimpleName() + " uses " + target);
+                    }
+                }
+            }
+        }
+
+        assertThat(used).as("a rule about a renamed method would always pass").containsAll(sources);
+        assertThat(users)
+                .containsExactlyInAnyOrder(
+                        // These are the primitives on which the module builds.
+                        "Backup uses BackupName.OLDEST_FIRST",
+                        "LogSource uses Reader.readFrom",
+                        "ReplayWindowFinder uses Reader.readFrom");
+    }
+
+    /** The selection is a function of what the sources hold, so that every command gets the same answer. */
+    @Test
+    void forbidsSelectionFromContactingStoresOrHostsOrReadingClock() {
+        noClasses()
+                .that()
+                .resideInAPackage("dev.runbook.etcd.history.select")
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching(
+                        ".*\\.(BackupStore|Node|NodeSet|HostConnection|EtcdMemberClient|Clock|InstantSource|Files)")
+                .orShould()
+                .callMethod(Instant.class, "now")
+                .check(LIBRARIES);
     }
 
     /** Other classes ask {@code RunDecision} which commands a run accepts, so that each answer exists once. */

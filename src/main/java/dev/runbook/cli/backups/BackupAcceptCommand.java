@@ -7,10 +7,7 @@ import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.etcd.backup.catalog.BackupLocation;
 import dev.runbook.etcd.backup.catalog.BackupLocation.BackupSelector.BackupNameSelector;
-import dev.runbook.etcd.backup.store.BackupStore;
-import dev.runbook.etcd.history.store.BackupCatalog;
-import dev.runbook.etcd.history.store.BackupLosses;
-import dev.runbook.etcd.history.store.ClusterBackupCatalog;
+import dev.runbook.etcd.history.select.BackupLosses;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -41,7 +38,12 @@ final class BackupAcceptCommand extends AbstractBackupReadingCommand {
         }
         try (var opened = BackupHandle.find(terminal, stores, text)) {
             var backup = opened.backup();
-            var cluster = readCluster(opened.store(), opened);
+            var cluster = opened.source().readClusterOf(backup);
+            if (backup.isHidden()
+                    && cluster.backups().stream().noneMatch(it -> it.name().equals(backup.name()) && !it.isHidden())) {
+                throw new UsageException(
+                        backup.name().baseName() + " was deleted; name a backup that the store still shows");
+            }
             if (BackupLosses.hasLaterBackupOfSuccessor(backup, cluster.backups())) {
                 throw new UsageException(
                         "the site that has replaced the one of " + backup.name().baseName()
@@ -56,24 +58,11 @@ final class BackupAcceptCommand extends AbstractBackupReadingCommand {
                 terminal.printNote("Accepted that " + backup.name().baseName() + " lacks writes that are in "
                         + earlier.name().baseName() + ". Pruning keeps that backup until --delete names it.");
             }
-            var remaining = readCluster(opened.store(), opened)
-                    .findLossOfNewestBackup(BackupLocation.parse(text).store());
+            var remaining = opened.source()
+                    .readClusterOf(backup)
+                    .findOpenLoss(BackupLocation.parse(text).store());
             remaining.ifPresent(loss -> loss.formatLines("runbook: ").forEach(terminal::printNote));
             return remaining.isEmpty() ? ExitCode.DONE : ExitCode.STUCK;
         }
-    }
-
-    private ClusterBackupCatalog readCluster(BackupStore store, BackupHandle opened)
-            throws IOException, UsageException {
-        var name = opened.backup().name();
-        return BackupCatalog.read(
-                        store, stores.readAllowedSigners(), environment.clock().instant())
-                .clusters()
-                .stream()
-                .filter(cluster -> cluster.backups().stream()
-                        .anyMatch(backup -> backup.name().equals(name)))
-                .findFirst()
-                .orElseThrow(() ->
-                        new UsageException(name.baseName() + " was deleted; name a backup that the store still shows"));
     }
 }

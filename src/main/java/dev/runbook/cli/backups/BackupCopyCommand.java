@@ -15,18 +15,11 @@ import dev.runbook.etcd.backup.catalog.BackupPart;
 import dev.runbook.etcd.backup.catalog.DownloadProgressReporter;
 import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.backup.store.BackupStoreException;
-import dev.runbook.etcd.history.store.BackupCatalog;
-import dev.runbook.etcd.history.store.BackupCopier;
-import dev.runbook.etcd.history.store.ClusterBackupCatalog;
 import dev.runbook.etcd.history.store.HiddenBackups;
-import dev.runbook.etcd.history.store.LogCopier;
-import dev.runbook.etcd.history.store.StoredLog;
+import dev.runbook.etcd.history.store.StoreContents;
+import dev.runbook.etcd.history.store.StoreCopier;
 import java.io.IOException;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -71,97 +64,34 @@ final class BackupCopyCommand extends AbstractBackupReadingCommand {
     protected ExitCode execute(Terminal terminal) throws IOException, UsageException {
         try (var target = stores.openStore(to)) {
             if (all) {
-                try (var source = stores.openStore(from)) {
-                    return copy(terminal, source, target, readClusters(terminal, source));
+                try (var source = openSource(from)) {
+                    var contents = StoreContents.ofAll(source);
+                    if (contents.backups().stream().noneMatch(Backup::hasCompleteSnapshot)) {
+                        new HiddenBackups(source).mention(Optional.empty(), terminal::printNote);
+                        // A scheduled copy must not go on succeeding with a mistyped or unmounted source.
+                        throw new BackupException(
+                                source.store().url() + " contains no complete backup, so nothing was copied",
+                                "check the store URL, including its last directory, with `runbook backups list STORE`");
+                    }
+                    return copy(terminal, source.store(), target, contents);
                 }
             }
             try (var opened = BackupHandle.find(terminal, stores, from)) {
-                var selected = listNeeded(opened).stream()
-                        .map(backup -> new ClusterBackupCatalog(backup.name().cluster(), List.of(backup), List.of()))
-                        .toList();
-                return copy(terminal, opened.store(), target, selected);
+                return copy(terminal, opened.store(), target, StoreContents.of(opened.source(), opened.backup()));
             }
         }
-    }
-
-    /**
-     * Returns a backup, preceded by those that its restore needs: the backups with its host files, and those without which it would
-     * become {@code latest} despite an open loss.
-     */
-    private List<Backup> listNeeded(BackupHandle opened) throws IOException {
-        var backup = opened.backup();
-        var needed = new LinkedHashSet<Backup>();
-        for (var cluster : BackupCatalog.read(
-                        opened.store(),
-                        stores.readAllowedSigners(),
-                        environment.clock().instant())
-                .clusters()) {
-            for (var base : Stream.concat(cluster.losses().listOpen(backup).stream(), Stream.of(backup))
-                    .toList()) {
-                cluster.findEarlierHostFiles(base)
-                        .filter(files ->
-                                files.name().cluster().equals(base.name().cluster()))
-                        .ifPresent(needed::add);
-                needed.add(base);
-            }
-        }
-        needed.remove(backup);
-        return Stream.concat(needed.stream().map(BackupCopier::selectCompleteParts), Stream.of(backup))
-                .toList();
-    }
-
-    private List<ClusterBackupCatalog> readClusters(Terminal terminal, BackupStore source) throws IOException {
-        var hidden = new HiddenBackups(
-                source, stores.readAllowedSigners(), environment.clock().instant());
-        var clusters =
-                BackupCatalog.read(source, hidden.signers(), hidden.now()).clusters();
-        if (clusters.stream().flatMap(cluster -> cluster.backups().stream()).noneMatch(Backup::hasCompleteSnapshot)) {
-            hidden.mention(Optional.empty(), terminal::printNote);
-            // A scheduled copy must not go on succeeding with a mistyped or unmounted source.
-            throw new BackupException(
-                    source.url() + " contains no complete backup, so nothing was copied",
-                    "check the store URL, including its last directory, with `runbook backups list STORE`");
-        }
-        return clusters;
     }
 
     /** Copies the backups and then the logs. With --all-missing, it continues after a backup that cannot be copied. */
-    private ExitCode copy(
-            Terminal terminal, BackupStore source, BackupStore target, List<ClusterBackupCatalog> clusters)
+    private ExitCode copy(Terminal terminal, BackupStore source, BackupStore target, StoreContents contents)
             throws IOException {
-        var copier = new BackupCopier(source, target, new DownloadProgressReporter(terminal::printNote));
-        var backups = clusters.stream()
-                .flatMap(cluster -> cluster.backups().stream())
-                .map(backup -> all ? BackupCopier.selectCompleteParts(backup) : backup)
-                .toList();
-        var logs = new LinkedHashMap<LogCopier, String>();
-        for (var cluster : clusters) {
-            var log = StoredLog.read(
-                    source,
-                    cluster,
-                    stores.readAllowedSigners(),
-                    environment.clock().instant());
-            var base = all
-                    ? Optional.<Backup>empty()
-                    : Optional.of(cluster.backups().getFirst());
-            if (base.filter(Backup::isHidden).isPresent()) {
-                log.addEarlierVersions(source);
-            }
-            logs.put(new LogCopier(source, target, log, base), cluster.name());
-        }
+        var copier = new StoreCopier(source, target, new DownloadProgressReporter(terminal::printNote));
         // Copying a deleted backup back into its own store exposes no data to new readers.
         if (!unencrypted && !source.url().equals(target.url())) {
-            requireEncryption(backups.stream()
-                    .filter(copier::addsUnencryptedPart)
-                    .map(backup -> backup.name().baseName())
-                    .findFirst()
-                    .or(() -> logs.keySet().stream()
-                            .filter(LogCopier::hasUnencryptedPiece)
-                            .map(_ -> "the shipped log")
-                            .findFirst()));
+            requireEncryption(copier.findUnencrypted(contents));
         }
         var result = ExitCode.DONE;
-        for (var backup : backups) {
+        for (var backup : contents.backups()) {
             if (all && backup.findProblem().isPresent()) {
                 terminal.printNote("skipping " + backup.name().baseName() + ": "
                         + backup.findProblem().get());
@@ -183,8 +113,10 @@ final class BackupCopyCommand extends AbstractBackupReadingCommand {
                 result = ExitCode.BAD_INPUT;
             }
         }
-        for (var log : logs.entrySet()) {
-            if (!log.getKey().isEmpty() && !copyLog(terminal, log.getValue(), target, log.getKey())) {
+        for (var log : contents.logs().entrySet()) {
+            var cluster = log.getKey().points().cluster().name();
+            if (!log.getValue().isEmpty()
+                    && !report(terminal, cluster, target, copier.copy(log.getKey(), log.getValue()))) {
                 result = ExitCode.BAD_INPUT;
             }
         }
@@ -204,17 +136,15 @@ final class BackupCopyCommand extends AbstractBackupReadingCommand {
     }
 
     /** Returns whether the destination now has every entry. */
-    private static boolean copyLog(Terminal terminal, String cluster, BackupStore target, LogCopier copier)
-            throws IOException {
-        var copied = copier.copy();
+    private static boolean report(Terminal terminal, String cluster, BackupStore target, StoreCopier.Result copied) {
         terminal.printResult(
                 new BackupJsonOutput.LogCopied(
                         cluster,
                         target.url(),
-                        copied.pieces(),
+                        copied.objects(),
                         copied.bytes(),
                         copied.failures().size()),
-                "the log of " + cluster + ": " + CountFormatter.format(copied.pieces(), "piece") + " ("
+                "the log of " + cluster + ": " + CountFormatter.format(copied.objects(), "piece") + " ("
                         + ByteSizeFormatter.format(copied.bytes()) + ") copied to " + target.url());
         copied.failures().stream().limit(3).forEach(failure -> terminal.printNote("runbook: " + failure));
         if (!copied.failures().isEmpty()) {
@@ -225,7 +155,7 @@ final class BackupCopyCommand extends AbstractBackupReadingCommand {
         return copied.failures().isEmpty();
     }
 
-    private static void copyBackup(Terminal terminal, Backup backup, BackupStore target, BackupCopier copier)
+    private static void copyBackup(Terminal terminal, Backup backup, BackupStore target, StoreCopier copier)
             throws IOException {
         var stem = backup.name().baseName();
         var copied = copier.copy(backup);

@@ -79,7 +79,7 @@ final class BackupFetchCommand extends AbstractBackupReadingCommand {
     /** Writes each host's file archive with its manifest and signature, which the {@code restore-pki} step verifies. */
     private void fetchHostFiles(Terminal terminal, BackupHandle opened, Path directory)
             throws IOException, UsageException {
-        var hosts = opened.fetchHostArchives(stores.createFetcher(opened.store(), terminal::printNote));
+        var hosts = stores.createFetcher(opened.store(), terminal::printNote).fetchAllHostFiles(opened.backup());
         if (hosts.isEmpty()) {
             throw new UsageException(opened.backup().name().baseName()
                     + " contains only a snapshot and no host files; run `runbook backups list STORE` to find"
@@ -111,7 +111,7 @@ final class BackupFetchCommand extends AbstractBackupReadingCommand {
         }
     }
 
-    private void writeArchive(BackupFetcher.FetchedHostArchive part, Path target) throws IOException, UsageException {
+    private void writeArchive(BackupFetcher.FetchedHostFiles part, Path target) throws IOException, UsageException {
         writeDecryptedFile(
                 target,
                 file -> Files.write(
@@ -149,7 +149,7 @@ final class BackupFetchCommand extends AbstractBackupReadingCommand {
         if (part.equals(BackupTarget.SNAPSHOT)) {
             writeDecryptedFile(target, file -> fetcher.fetchToFile(opened.backup(), part, file));
         } else {
-            var hosts = fetcher.fetchHostArchives(opened.backup());
+            var hosts = fetcher.fetchHostFiles(opened.backup());
             writeArchive(Objects.requireNonNull(hosts.get(part)), target);
         }
         printFetchResult(terminal, manifest, target);

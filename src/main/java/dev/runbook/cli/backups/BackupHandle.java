@@ -4,15 +4,14 @@ import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.etcd.backup.catalog.Backup;
-import dev.runbook.etcd.backup.catalog.BackupFetcher;
 import dev.runbook.etcd.backup.catalog.BackupLocation;
 import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.history.store.BackupFinder;
+import dev.runbook.etcd.history.store.StoreSource;
 import java.io.IOException;
-import java.util.SortedMap;
 
 /** The backup that a command operates on, with its open store and the selected component (by default, the snapshot). */
-record BackupHandle(BackupStore store, Backup backup, String part) implements AutoCloseable {
+record BackupHandle(StoreSource source, Backup backup, String part) implements AutoCloseable {
     static final String STORE_DESCRIPTION =
             "The URL or directory that contains the backups of one or more clusters. Default: the store of the inventory or the recovery file.";
 
@@ -25,32 +24,24 @@ record BackupHandle(BackupStore store, Backup backup, String part) implements Au
     static BackupHandle find(Terminal terminal, BackupStoreConnector stores, String text)
             throws IOException, UsageException {
         var location = BackupLocation.parse(text);
-        var store = stores.openStore(location.store());
+        var source = stores.openSource(
+                location.store(), terminal.environment().clock().instant());
         try {
-            var found = BackupFinder.findBackup(
-                    store,
-                    location.choice(),
-                    stores.readAllowedSigners(),
-                    terminal.environment().clock().instant(),
-                    stores);
+            var found = new BackupFinder(source, stores).find(location.choice());
             found.notes().forEach(terminal::printNote);
-            return new BackupHandle(store, found.backup(), location.selectedPartName());
+            return new BackupHandle(source, found.backup(), location.selectedPartName());
         } catch (IOException | RuntimeException e) {
-            store.close();
+            source.close();
             throw e;
         }
     }
 
-    /** Downloads the backed-up files of every host, and fails if the archive of any host is incomplete. */
-    SortedMap<String, BackupFetcher.FetchedHostArchive> fetchHostArchives(BackupFetcher fetcher) throws IOException {
-        for (var host : backup.hostFileParts()) {
-            fetcher.fetchManifest(backup, host.name());
-        }
-        return fetcher.fetchHostArchives(backup);
+    BackupStore store() {
+        return source.store();
     }
 
     @Override
     public void close() {
-        store.close();
+        source.close();
     }
 }

@@ -16,12 +16,13 @@ import dev.runbook.etcd.backup.catalog.BackupJsonOutput.BackupLeftover;
 import dev.runbook.etcd.backup.catalog.BackupJsonOutput.LeftoverKind;
 import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.backup.store.BackupStoreException;
+import dev.runbook.etcd.history.select.BackupRetention;
+import dev.runbook.etcd.history.select.ClusterBackups;
 import dev.runbook.etcd.history.select.RetentionInterval;
 import dev.runbook.etcd.history.select.RetentionPolicy;
-import dev.runbook.etcd.history.store.BackupCatalog;
-import dev.runbook.etcd.history.store.BackupPruner;
-import dev.runbook.etcd.history.store.ClusterBackupCatalog;
 import dev.runbook.etcd.history.store.LeftoverPruner;
+import dev.runbook.etcd.history.store.StorePruner;
+import dev.runbook.etcd.history.store.StoreSource;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -145,30 +146,23 @@ final class BackupPruneCommand extends AbstractBackupReadingCommand {
         var logPeriod = OptionValues.parseDuration("--keep-log", logRetention, "7d or 12h");
         boolean retained = false;
         boolean hasStarted = false;
-        try (var store = stores.openStore(url)) {
+        try (var source = openSource(url)) {
+            var store = source.store();
             // List the backups immediately before pruning, so that no deletion is based on stale data.
-            var clusters = BackupCatalog.read(
-                            store,
-                            stores.readAllowedSigners(),
-                            environment.clock().instant())
-                    .clusters();
+            var clusters = source.readCatalog().clusters();
             if (clusters.isEmpty()) {
                 printEmptyStoreNote(terminal, store.url());
             }
-            var names = resolveNames(store, clusters);
+            var retention = new BackupRetention(policy, resolveNames(store, clusters), source.now());
+            var pruner = new StorePruner(source, retention, logPeriod, yes, deletesVersions);
             hasStarted = yes;
             for (var cluster : clusters) {
-                var log = ShippedLogReport.read(terminal, stores, store, cluster);
-                var kept = new ArrayList<Backup>();
-                retained |= new BackupPruner(cluster).prune(store, policy, names, yes, (decision, refusals) -> {
-                    report(terminal, cluster.name(), decision, refusals);
-                    if (decision.kept() || !refusals.isEmpty()) {
-                        kept.add(decision.backup());
-                    }
-                });
-                retained |= log.prune(kept, cluster.listProtected(), logPeriod, yes, deletesVersions);
+                retained |= pruner.prune(
+                        cluster,
+                        backup -> report(terminal, cluster.name(), backup),
+                        log -> report(terminal, cluster.name(), log));
             }
-            pruneLeftovers(terminal, store, policy, names);
+            pruneLeftovers(terminal, source, retention);
         } catch (BackupStoreException e) {
             boolean isUnchanged =
                     removed.isEmpty() && hidden.isEmpty() && leftovers.stream().noneMatch(BackupLeftover::deleted);
@@ -191,7 +185,7 @@ final class BackupPruneCommand extends AbstractBackupReadingCommand {
     }
 
     /** Returns the full names of the backups that --delete names. */
-    private List<String> resolveNames(BackupStore store, List<ClusterBackupCatalog> clusters)
+    private List<String> resolveNames(BackupStore store, List<ClusterBackups> clusters)
             throws IOException, UsageException {
         var deletable = new HashSet<BackupName>();
         if (deletesVersions) {
@@ -199,11 +193,7 @@ final class BackupPruneCommand extends AbstractBackupReadingCommand {
             deletable.addAll(LeftoverPruner.listBackupsWithEarlierVersions(store));
             clusters.forEach(cluster -> cluster.backups().forEach(backup -> deletable.remove(backup.name())));
         }
-        for (var cluster : clusters) {
-            deletable.addAll(cluster.listLastHostFiles());
-            cluster.streamReliableBackups().findFirst().map(Backup::name).ifPresent(deletable::remove);
-            deletable.addAll(cluster.listProtected());
-        }
+        clusters.forEach(cluster -> deletable.addAll(BackupRetention.listDeletableByName(cluster)));
         var names = new ArrayList<String>();
         for (var text : named) {
             var matches = BackupName.parse(text).stream()
@@ -221,16 +211,14 @@ final class BackupPruneCommand extends AbstractBackupReadingCommand {
         return names;
     }
 
-    private void pruneLeftovers(Terminal terminal, BackupStore store, RetentionPolicy policy, List<String> names)
-            throws IOException {
-        var pruner = new LeftoverPruner(
-                store, yes, environment.clock().instant(), leftover -> report(terminal, leftover), terminal::printNote);
+    private void pruneLeftovers(Terminal terminal, StoreSource source, BackupRetention retention) throws IOException {
+        var pruner = new LeftoverPruner(source, yes, leftover -> report(terminal, leftover), terminal::printNote);
         if (deletesVersions) {
             var pending = hidden.stream()
                     .filter(_ -> !yes)
                     .flatMap(backup -> backup.objects().stream())
                     .toList();
-            pruner.pruneEarlierVersions(policy, names, stores.readAllowedSigners(), pending);
+            pruner.pruneEarlierVersions(retention, pending);
         } else {
             pruner.keepEarlierVersions("--delete-versions was not passed");
         }
@@ -289,12 +277,14 @@ final class BackupPruneCommand extends AbstractBackupReadingCommand {
                         backups.stream().mapToLong(Backup::size).sum()) + ")";
     }
 
-    private void report(Terminal terminal, String cluster, BackupPruner.PruneDecision decision, List<String> refusals) {
+    private void report(Terminal terminal, String cluster, StorePruner.BackupResult result) {
+        var decision = result.decision();
+        var refusals = result.refusals();
         var backup = decision.backup();
-        boolean isRemoved = !decision.kept() && refusals.isEmpty() && !decision.hidden();
+        boolean isRemoved = !decision.kept() && refusals.isEmpty() && !result.hidden();
         if (isRemoved) {
             removed.add(backup);
-        } else if (decision.hidden()) {
+        } else if (result.hidden()) {
             hidden.add(backup);
         }
         terminal.emitJson(new BackupJsonOutput.BackupPruned(
@@ -304,13 +294,34 @@ final class BackupPruneCommand extends AbstractBackupReadingCommand {
                 decision.kept(),
                 decision.reason(),
                 yes && isRemoved,
-                yes && decision.hidden(),
+                yes && result.hidden(),
                 refusals));
         if (!terminal.isJsonEnabled()) {
-            terminal.println((decision.kept() ? "keep    " : decision.hidden() ? "hide    " : "delete  ")
+            terminal.println((decision.kept() ? "keep    " : result.hidden() ? "hide    " : "delete  ")
                     + backup.name().baseName() + "  (" + decision.reason() + ")");
             refusals.forEach(refusal -> terminal.println("          retained: " + refusal));
         }
+    }
+
+    private void report(Terminal terminal, String cluster, StorePruner.LogResult result) {
+        if (!result.canAuthenticate()) {
+            terminal.printNote(
+                    "runbook: the small pieces of the log of " + cluster
+                            + " stay, because the larger pieces are signed and cannot be verified; pass --allowed-signers FILE");
+        }
+        terminal.printResult(
+                new BackupJsonOutput.LogPruned(
+                        cluster,
+                        result.expired(),
+                        result.superseded(),
+                        result.bytes(),
+                        yes && !result.hidden(),
+                        yes && result.hidden(),
+                        result.retained()),
+                (result.hidden() ? "hide    " : "delete  ") + result.expired() + " expired and " + result.superseded()
+                        + " superseded pieces of the log of " + cluster + " ("
+                        + ByteSizeFormatter.format(result.bytes()) + ")"
+                        + (result.retained() > 0 ? ", of which the store retains " + result.retained() : ""));
     }
 
     private RetentionPolicy buildPolicy() throws UsageException {

@@ -42,7 +42,7 @@ record HostFileCheck(Terminal terminal, BackupStoreConnector stores) {
     private static List<HostFileBackup> fetchHostFileBackups(BackupHandle opened, BackupFetcher fetcher)
             throws IOException, UsageException {
         var hosts = new ArrayList<HostFileBackup>();
-        for (var part : opened.fetchHostArchives(fetcher).values()) {
+        for (var part : fetcher.fetchAllHostFiles(opened.backup()).values()) {
             hosts.add(new HostFileBackup(part.content().host(), parseInstallationType(part.content()), part.archive()));
         }
         if (hosts.isEmpty()) {

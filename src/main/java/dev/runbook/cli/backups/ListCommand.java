@@ -8,12 +8,16 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.formats.text.ByteSizeFormatter;
+import dev.runbook.etcd.backup.catalog.Backup;
+import dev.runbook.etcd.backup.catalog.BackupJsonOutput;
 import dev.runbook.etcd.backup.catalog.BackupLocation;
+import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.history.store.BackupCatalog;
-import dev.runbook.etcd.history.store.BackupFinder;
 import dev.runbook.etcd.history.store.HiddenBackups;
+import dev.runbook.etcd.history.store.StoredLog;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -46,42 +50,56 @@ final class ListCommand extends AbstractBackupReadingCommand {
             new BackupDetailsPrinter(terminal, stores).print(url);
             return ExitCode.DONE;
         }
-        try (var store = stores.openStore(url)) {
-            var hidden = new HiddenBackups(
-                    store, stores.readAllowedSigners(), environment.clock().instant());
+        try (var source = openSource(url)) {
+            var hidden = new HiddenBackups(source);
             BackupCatalog catalog;
             try {
-                catalog = BackupCatalog.read(store, hidden.signers(), hidden.now());
+                catalog = source.readCatalog();
             } catch (IOException e) {
-                throw BackupFinder.mentionHiddenBackups(hidden, e);
+                throw hidden.explain(e);
             }
             catalog.ignoredChecks()
                     .forEach(check -> terminal.printNote("runbook: ignoring backup verification result " + check));
-            var clusters = new ArrayList<>(catalog.clusters());
-            clusters.addAll(hidden.find("", _ -> true, terminal::printNote));
-            if (clusters.isEmpty()) {
-                printEmptyStoreNote(terminal, store.url());
+            var backups = new LinkedHashMap<Backup, String>();
+            catalog.clusters()
+                    .forEach(cluster -> cluster.backups().forEach(backup -> backups.put(backup, cluster.name())));
+            backups.putAll(hidden.find("", _ -> true, terminal::printNote));
+            if (catalog.clusters().isEmpty() && backups.isEmpty()) {
+                printEmptyStoreNote(terminal, source.store().url());
             }
             List<List<String>> rows = new ArrayList<>();
-            for (var cluster : clusters) {
-                for (var backup : cluster.backups()) {
-                    terminal.emitJson(BackupFormatter.toJsonLine(cluster.name(), backup));
-                    var size = ByteSizeFormatter.format(backup.size());
-                    rows.add(List.of(
-                            cluster.name(),
-                            backup.name().baseName(),
-                            size,
-                            BackupFormatter.describeIntegrityStatus(backup)));
-                }
-            }
+            backups.forEach((backup, cluster) -> {
+                terminal.emitJson(BackupFormatter.toJsonLine(cluster, backup));
+                var size = ByteSizeFormatter.format(backup.size());
+                rows.add(List.of(
+                        cluster, backup.name().baseName(), size, BackupFormatter.describeIntegrityStatus(backup)));
+            });
             if (!terminal.isJsonEnabled() && !rows.isEmpty()) {
                 rows.addFirst(List.of("CLUSTER", "BACKUP", "SIZE", "STATE"));
                 terminal.printLines(DisplayFormatter.alignColumns(rows));
             }
             for (var cluster : catalog.clusters()) {
-                ShippedLogReport.read(terminal, stores, store, cluster).printPeriods();
+                printPeriods(terminal, source.store(), cluster.name(), source.readLog(cluster));
             }
         }
         return ExitCode.DONE;
+    }
+
+    private static void printPeriods(Terminal terminal, BackupStore store, String cluster, StoredLog log)
+            throws IOException {
+        for (var period : log.checkNewestPieces(store, StoredLog.CHECKED_BYTES).listPeriods()) {
+            var window = period.window();
+            var backup = period.base().name().baseName();
+            terminal.printResult(
+                    new BackupJsonOutput.RecoverablePeriod(
+                            cluster,
+                            backup,
+                            window.firstRevision(),
+                            window.lastRevision(),
+                            window.start(),
+                            window.end()),
+                    cluster + ": the shipped log can recover " + window.describe() + ", from " + backup);
+        }
+        log.listWarnings().forEach(warning -> terminal.printNote("runbook: " + cluster + ": " + warning));
     }
 }

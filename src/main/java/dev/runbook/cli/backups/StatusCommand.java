@@ -20,14 +20,14 @@ import dev.runbook.etcd.backup.catalog.Backup;
 import dev.runbook.etcd.backup.catalog.BackupJsonOutput;
 import dev.runbook.etcd.backup.catalog.BackupLocation;
 import dev.runbook.etcd.backup.store.BackupStoreException;
-import dev.runbook.etcd.history.archive.RecoverableWindow;
 import dev.runbook.etcd.history.protection.ProtectionStatus;
 import dev.runbook.etcd.history.protection.ProtectionVerdict;
 import dev.runbook.etcd.history.protection.VerdictFormatter;
-import dev.runbook.etcd.history.store.BackupCatalog;
-import dev.runbook.etcd.history.store.BackupFinder;
-import dev.runbook.etcd.history.store.ClusterBackupCatalog;
+import dev.runbook.etcd.history.select.ClusterBackups;
+import dev.runbook.etcd.history.select.LatestBackups;
+import dev.runbook.etcd.history.select.RecoverableWindow;
 import dev.runbook.etcd.history.store.HiddenBackups;
+import dev.runbook.etcd.history.store.StoreSource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -82,33 +82,36 @@ final class StatusCommand extends AbstractBackupReadingCommand {
         Optional<Duration> limit = maxAge == null
                 ? Optional.empty()
                 : Optional.of(OptionValues.parseDuration("--max-age", maxAge, "26h or 2d"));
-        var now = environment.clock().instant();
-        BackupCatalog catalog;
         var statuses = new ArrayList<ProtectionStatus>();
-        try (var store = stores.openStore(url)) {
-            var signers = stores.readAllowedSigners();
-            catalog = BackupCatalog.read(store, signers, now);
+        try (var source = openSource(url)) {
+            var catalog = source.readCatalog();
             for (var cluster : catalog.clusters()) {
-                statuses.add(ProtectionStatus.read(store, cluster, signers, keys.declared(), CHECKED_LOG_BYTES, now));
+                statuses.add(ProtectionStatus.read(source, cluster, keys.declared(), CHECKED_LOG_BYTES));
             }
+            catalog.ignoredChecks()
+                    .forEach(check -> terminal.printNote("runbook: ignoring backup verification result " + check));
+            return report(terminal, source, statuses, limit);
         } catch (BackupStoreException e) {
             if (!e.isCausedByInput()) {
                 terminal.printText(BackupName.parseClusterName(url) + ": unknown: the store cannot be read");
             }
             throw e;
         }
-        catalog.ignoredChecks()
-                .forEach(check -> terminal.printNote("runbook: ignoring backup verification result " + check));
+    }
+
+    private ExitCode report(
+            Terminal terminal, StoreSource source, List<ProtectionStatus> statuses, Optional<Duration> limit)
+            throws IOException, UsageException {
+        var now = source.now();
         var staleClusters = new ArrayList<String>();
         boolean hasLoss = false;
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("CLUSTER", "LATEST", "AGE", "SIZE", "VERIFIED", "DRILLED", "BACKUPS", "TOTAL"));
         for (var status : statuses) {
-            var cluster = status.catalog();
-            cluster.listFutureDatedBackups()
-                    .forEach(backup ->
-                            terminal.printNote("runbook: " + BackupFinder.formatFutureDatedBackupNote(backup)));
-            var taken = findLatest(cluster).map(backup -> backup.name().taken());
+            var cluster = status.points().cluster();
+            cluster.listFutureDated()
+                    .forEach(backup -> terminal.printNote("runbook: " + LatestBackups.formatFutureDatedNote(backup)));
+            var taken = cluster.findNewestComplete().map(backup -> backup.name().taken());
             boolean tooOld = taken.filter(time -> limit.isEmpty() || !time.isBefore(now.minus(limit.get())))
                     .isEmpty();
             if (tooOld) {
@@ -117,18 +120,18 @@ final class StatusCommand extends AbstractBackupReadingCommand {
             hasLoss |= status.verdict().store().loss().isPresent();
             var verdict = new VerdictFormatter(status.verdict(), locate(cluster));
             terminal.printText(verdict.formatLines(now));
-            terminal.emitJson(toJsonLine(cluster, verdict, tooOld));
-            rows.add(toRow(cluster, now));
+            var line = toJsonLine(cluster, verdict, tooOld);
+            terminal.emitJson(line);
+            rows.add(toRow(line, cluster.findNewestComplete(), now));
         }
-        if (catalog.clusters().stream().allMatch(cluster -> findLatest(cluster).isEmpty())) {
-            try (var store = stores.openStore(url)) {
-                new HiddenBackups(store, stores.readAllowedSigners(), now)
-                        .mention(Optional.empty(), terminal::printNote);
-            }
+        if (statuses.stream()
+                .allMatch(
+                        status -> status.points().cluster().findNewestComplete().isEmpty())) {
+            new HiddenBackups(source).mention(Optional.empty(), terminal::printNote);
         }
-        if (catalog.clusters().isEmpty()) {
+        if (statuses.isEmpty()) {
             terminal.printText(BackupName.parseClusterName(url) + ": at risk: the store has no backup");
-            printEmptyStoreNote(terminal, catalog.url());
+            printEmptyStoreNote(terminal, source.store().url());
             staleClusters.add("any cluster");
         } else {
             terminal.printText("");
@@ -151,7 +154,7 @@ final class StatusCommand extends AbstractBackupReadingCommand {
     }
 
     /** Returns the URL of a cluster's directory. */
-    private String locate(ClusterBackupCatalog cluster) {
+    private String locate(ClusterBackups cluster) {
         return cluster.backups().stream()
                 .findFirst()
                 .map(backup ->
@@ -159,36 +162,26 @@ final class StatusCommand extends AbstractBackupReadingCommand {
                 .orElse(url);
     }
 
-    private static Optional<Backup> findLatest(ClusterBackupCatalog cluster) {
-        return cluster.streamReliableBackups()
-                .filter(backup -> backup.findProblem().isEmpty())
-                .findFirst();
-    }
-
-    private static List<String> toRow(ClusterBackupCatalog cluster, Instant now) {
-        var latest = findLatest(cluster);
-        return List.of(
-                cluster.name(),
-                latest.map(backup -> backup.name().baseName()).orElse("no usable backup"),
-                formatAge(latest.map(backup -> backup.name().taken()), now),
-                latest.map(backup -> ByteSizeFormatter.format(backup.size())).orElse("-"),
-                formatAge(cluster.findLastPassedCheck(CheckLevel.VERIFIED).map(BackupCheckResult::at), now),
-                formatAge(cluster.findLastPassedCheck(CheckLevel.DRILLED).map(BackupCheckResult::at), now),
-                Integer.toString(cluster.backups().size()),
-                ByteSizeFormatter.format(computeTotalSize(cluster)));
-    }
-
     private static String formatAge(Optional<Instant> time, Instant now) {
         return time.map(then -> Durations.describe(Duration.between(then, now))).orElse("never");
     }
 
-    private static long computeTotalSize(ClusterBackupCatalog cluster) {
-        return cluster.backups().stream().mapToLong(Backup::size).sum();
+    private static List<String> toRow(BackupJsonOutput.BackupStatus status, Optional<Backup> latest, Instant now) {
+        return List.of(
+                status.cluster(),
+                status.latest().orElse("no usable backup"),
+                formatAge(status.latestTaken(), now),
+                latest.map(backup -> ByteSizeFormatter.format(backup.size())).orElse("-"),
+                formatAge(status.lastVerified(), now),
+                formatAge(status.lastDrilled(), now),
+                Long.toString(status.backups()),
+                ByteSizeFormatter.format(status.bytes()));
     }
 
-    private static BackupJsonOutput toJsonLine(ClusterBackupCatalog cluster, VerdictFormatter text, boolean tooOld) {
+    private static BackupJsonOutput.BackupStatus toJsonLine(
+            ClusterBackups cluster, VerdictFormatter text, boolean tooOld) {
         var verdict = text.verdict();
-        var latest = findLatest(cluster).map(Backup::name);
+        var latest = cluster.findNewestComplete().map(Backup::name);
         return new BackupJsonOutput.BackupStatus(
                 cluster.name(),
                 EnumNames.toKebabCase(verdict.state()),
@@ -202,14 +195,14 @@ final class StatusCommand extends AbstractBackupReadingCommand {
                         .flatMap(BackupCheckResult::recovery)
                         .map(Duration::toMillis),
                 cluster.backups().size(),
-                computeTotalSize(cluster),
+                cluster.backups().stream().mapToLong(Backup::size).sum(),
                 latest.map(name -> name.baseName()),
                 latest.map(name -> name.taken()),
                 cluster.findLastPassedCheck(CheckLevel.VERIFIED).map(BackupCheckResult::at),
                 cluster.findLastPassedCheck(CheckLevel.DRILLED).map(BackupCheckResult::at),
                 tooOld,
                 verdict.store().loss().isPresent(),
-                cluster.listFutureDatedBackups().stream()
+                cluster.listFutureDated().stream()
                         .map(backup -> backup.name().baseName())
                         .toList());
     }

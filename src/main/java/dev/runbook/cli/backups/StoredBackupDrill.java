@@ -18,7 +18,6 @@ import dev.runbook.etcd.backup.actions.BackupTarget;
 import dev.runbook.etcd.backup.catalog.Backup;
 import dev.runbook.etcd.backup.catalog.BackupLocation;
 import dev.runbook.etcd.history.store.BackupDownloadCache;
-import dev.runbook.etcd.history.store.StoredLog;
 import dev.runbook.etcd.operations.VerificationSummary;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -57,23 +56,6 @@ final class StoredBackupDrill {
         var clock = environment.clock();
         var reporting = new ReportCollector(terminal, reports, clock, "drill", command.location);
         return reporting.runAndWriteReports(() -> runDrill(command, reporting, clock));
-    }
-
-    /** Returns the point to which the shipped log must lead. The log of an older backup may have expired in part. */
-    private Optional<String> findEndOfLog(BackupVerifyCommand command, BackupHandle opened) throws IOException {
-        var log = StoredLog.read(
-                opened.store(),
-                command.stores.readAllowedSigners(),
-                environment.clock().instant());
-        var name = opened.backup().name();
-        if (!log.isEmpty()
-                && log.findNewestBase()
-                        .filter(newest -> newest.name().equals(name))
-                        .isPresent()) {
-            return Optional.of("latest");
-        }
-        return log.findPeriod(opened.backup())
-                .map(period -> Long.toString(period.window().lastRevision()));
     }
 
     /** Replays the shipped log onto a backup. The logs on the hosts would hide a fault in the store. */
@@ -119,7 +101,8 @@ final class StoredBackupDrill {
             var backup = opened.backup();
             var startTime = clock.instant();
             var file = directory.path().resolve(backup.name().baseName() + ".db");
-            var until = findEndOfLog(command, opened);
+            var source = opened.source();
+            var until = source.readLog(source.readClusterOf(backup)).points().findDrillTarget(backup);
             if (until.isEmpty()) {
                 command.stores
                         .createFetcher(opened.store(), terminal::printNote)

@@ -31,7 +31,7 @@ import dev.runbook.etcd.doctor.rounds.DoctorRounds;
 import dev.runbook.etcd.doctor.rounds.DoctorSession;
 import dev.runbook.etcd.history.protection.ProtectionStatus;
 import dev.runbook.etcd.history.protection.VerdictFormatter;
-import dev.runbook.etcd.history.store.UnknownLatestException;
+import dev.runbook.etcd.history.select.UnknownLatestException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -125,7 +125,7 @@ final class ProtectionService implements ShippingLoop.Round, AutoCloseable {
         var verdict = new VerdictFormatter(status.verdict(), store).describe();
         if (!verdict.equals(lastVerdict)) {
             lastVerdict = verdict;
-            terminal.printNote(status.catalog().name() + ": " + verdict);
+            terminal.printNote(status.points().cluster().name() + ": " + verdict);
         }
         var metrics = settings.find(Setting.METRICS).map(Path::of).orElse(runtimeDirectory.resolve("metrics.prom"));
         workers.start(

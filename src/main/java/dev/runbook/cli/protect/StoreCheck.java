@@ -10,9 +10,11 @@ import dev.runbook.etcd.history.protection.ProtectionSettings;
 import dev.runbook.etcd.history.protection.ProtectionStatus;
 import dev.runbook.etcd.history.protection.Setting;
 import dev.runbook.etcd.history.protection.StoreSummary;
-import dev.runbook.etcd.history.store.BackupPruner;
+import dev.runbook.etcd.history.select.BackupRetention;
+import dev.runbook.etcd.history.store.StoreSource;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /** Refuses a store in which the service would mix two clusters, strand earlier backups or delete them unasked. */
@@ -20,7 +22,8 @@ record StoreCheck(BackupStore store, ProtectionSettings settings, Instant now) {
     static final String BACKUPS_EXPIRE = "backups-expire";
 
     void requireSameCluster(CurrentCluster answer, AllowedSigners signers) throws IOException, UsageException {
-        var newest = ProtectionStatus.readCluster(store, Optional.empty(), now).findNewestCompleteBackup();
+        var newest = ProtectionStatus.readCluster(new StoreSource(store, Optional.empty(), now))
+                .findNewestSnapshot();
         if (newest.isEmpty()) {
             return;
         }
@@ -37,7 +40,7 @@ record StoreCheck(BackupStore store, ProtectionSettings settings, Instant now) {
                     "the backups in " + store.url()
                             + " are encrypted to another key; pass their recovery file or age key with --identity, or choose another directory with --to");
         }
-        if (ProtectionStatus.readCluster(store, Optional.of(signers), now).backups().stream()
+        if (ProtectionStatus.readCluster(new StoreSource(store, Optional.of(signers), now)).backups().stream()
                 .filter(backup -> backup.name().equals(newest.get().name()))
                 .flatMap(backup -> backup.parts().stream())
                 .anyMatch(part -> part.signed() && part.isUntrusted())) {
@@ -48,8 +51,8 @@ record StoreCheck(BackupStore store, ProtectionSettings settings, Instant now) {
     }
 
     void requireNoExpiry(AllowedSigners signers) throws IOException, UsageException {
-        var expired = new BackupPruner(ProtectionStatus.readCluster(store, Optional.of(signers), now))
-                .decideWhichBackupsToKeep(settings.toRetentionPolicy(), now).stream()
+        var expired = new BackupRetention(settings.toRetentionPolicy(), List.of(), now)
+                .decide(ProtectionStatus.readCluster(new StoreSource(store, Optional.of(signers), now))).stream()
                         .filter(decision -> !decision.kept())
                         .map(decision -> decision.backup().name().baseName())
                         .toList();

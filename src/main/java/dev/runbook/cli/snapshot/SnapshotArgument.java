@@ -36,7 +36,7 @@ public record SnapshotArgument(String text) {
                 BackupDownloadCache.rethrowStoreFailure(problem.get());
                 throw new UsageException(problem.get());
             }
-            var copy = backups.resolveUncompressedPath(local);
+            var copy = backups.describe(local).content();
             try {
                 return SnapshotFile.open(copy);
             } catch (InvalidSnapshotException e) {

@@ -15,10 +15,11 @@ import dev.runbook.etcd.backup.BackupName;
 import dev.runbook.etcd.backup.StreamDigest;
 import dev.runbook.etcd.core.client.EtcdGateway;
 import dev.runbook.etcd.core.client.LocalEtcd;
+import dev.runbook.etcd.core.identity.ClusterId;
 import dev.runbook.etcd.core.wal.CommittedLogWriter;
 import dev.runbook.etcd.core.wal.ReplayLogWriter;
 import dev.runbook.etcd.core.wal.WriteAheadLog;
-import dev.runbook.etcd.history.store.LogPiece;
+import dev.runbook.etcd.history.select.LogPiece;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -179,7 +180,7 @@ class IncompleteHistoryTest {
             var backup = BackupName.parse(
                     files.iterator().next().getFileName().toString().replace(".db.zst", ""));
             var piece = new LogPiece(
-                    new LogPiece.History(backup.orElseThrow().taken(), Long.toHexString(log.clusterId())),
+                    new LogPiece.History(backup.orElseThrow().taken(), new ClusterId(log.clusterId())),
                     new LogPiece.Position(1, 0),
                     LogPiece.Position.of(entries.getRaftEntry(entries.lastIndex())),
                     revision,

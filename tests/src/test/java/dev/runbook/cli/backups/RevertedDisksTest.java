@@ -9,6 +9,7 @@ import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.LocalHostInventory;
 import dev.runbook.etcd.backup.store.directory.FileSystemBackupStore;
 import dev.runbook.etcd.cluster.lineage.CurrentCluster;
+import dev.runbook.etcd.core.identity.ClusterId;
 import dev.runbook.etcd.core.wal.WriteAheadLog;
 import dev.runbook.etcd.history.shipping.LogShipper;
 import dev.runbook.etcd.history.shipping.ShippedCluster;
@@ -123,7 +124,7 @@ class RevertedDisksTest {
             }
 
             @Override
-            public List<WriteAheadLog> readArchive(long clusterId, long index) {
+            public List<WriteAheadLog> readArchive(ClusterId clusterId, long index) {
                 return List.of();
             }
         };

@@ -35,6 +35,7 @@ import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.client.EtcdGateway;
 import dev.runbook.etcd.core.client.LocalEtcd;
 import dev.runbook.etcd.core.client.SnapshotTransferResult;
+import dev.runbook.etcd.core.identity.ClusterId;
 import dev.runbook.etcd.core.identity.Member;
 import dev.runbook.etcd.core.snapshot.KeyspaceView;
 import dev.runbook.etcd.core.snapshot.SnapshotFile;
@@ -656,7 +657,7 @@ class ShippedWeekTest {
         }
 
         @Override
-        public List<WriteAheadLog> readArchive(long clusterId, long index) {
+        public List<WriteAheadLog> readArchive(ClusterId clusterId, long index) {
             return List.of();
         }
     }

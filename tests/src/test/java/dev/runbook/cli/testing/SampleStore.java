@@ -72,6 +72,7 @@ public record SampleStore(Path directory, Path identity, String recipient) {
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
+                    Optional.empty(),
                     Optional.empty());
             var manifest = new BackupManifest(
                     BackupManifest.FORMAT,

@@ -88,34 +88,6 @@ public record BackupManifest(
             objects = new TreeMap<>(objects);
         }
 
-        /** Describes a snapshot without a record of losses. */
-        public Snapshot(
-                String host,
-                String etcdVersion,
-                String clusterId,
-                List<Member> members,
-                long revision,
-                Optional<HashKv> hashKv,
-                SortedMap<String, Long> objects,
-                Optional<List<SampledWrite>> writes,
-                Optional<List<String>> lacksWritesOf,
-                Optional<BackupSide> side,
-                Optional<Long> raftIndex) {
-            this(
-                    host,
-                    etcdVersion,
-                    clusterId,
-                    members,
-                    revision,
-                    hashKv,
-                    objects,
-                    writes,
-                    lacksWritesOf,
-                    side,
-                    raftIndex,
-                    Optional.empty());
-        }
-
         /** Returns a copy with the result of the comparison with the earlier backups. */
         public Snapshot withComparison(List<String> uncontinued, Loss found) {
             return new Snapshot(
@@ -133,10 +105,10 @@ public record BackupManifest(
                     Optional.of(found));
         }
 
-        public boolean sharesPeerUrlWith(Snapshot other) {
+        public boolean sharesPeerUrlWith(List<Member> others) {
             return members.stream()
-                    .anyMatch(own -> other.members.stream()
-                            .anyMatch(it -> !Collections.disjoint(it.peerUrls(), own.peerUrls())));
+                    .anyMatch(own ->
+                            others.stream().anyMatch(it -> !Collections.disjoint(it.peerUrls(), own.peerUrls())));
         }
 
         public DataFingerprint fingerprint() {

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -107,6 +108,11 @@ public record BackupName(String cluster, Instant taken, long revision, String wr
     public static String parseClusterName(String store) {
         var directory = store.replaceFirst("[?#].*", "").replaceFirst("/+$", "");
         return directory.substring(directory.lastIndexOf('/') + 1);
+    }
+
+    /** Appends a relative path to the URL or the directory of a store, and keeps the options of the URL at the end. */
+    public static String resolveInStore(String store, String path) {
+        return store.replaceFirst("/*(?=\\?|$)", Matcher.quoteReplacement("/" + path));
     }
 
     /** Returns the name of the backup without any file extension. */

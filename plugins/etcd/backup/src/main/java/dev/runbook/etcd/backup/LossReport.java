@@ -51,13 +51,14 @@ public record LossReport(
             for (var name : earlier.reversed()) {
                 lines.add("to return to the earlier data, run "
                         + SuggestedCommand.apply("restore")
-                                .withInputs("snapshot=" + locate(name))
+                                .withInputs("snapshot=" + BackupName.resolveInStore(store, name))
                                 .withInputs(logged.containsKey(name) ? List.of("until=" + logged.get(name)) : List.of())
                                 .inBackticks());
             }
         }
         lines.add((successor.isPresent() ? "to make this site the current one, run " : "to keep the new data, run ")
-                + SuggestedCommand.of("backups", "accept", locate(backup)).inBackticks());
+                + SuggestedCommand.of("backups", "accept", BackupName.resolveInStore(store, backup))
+                        .inBackticks());
         return lines;
     }
 
@@ -66,9 +67,5 @@ public record LossReport(
         var lines = new ArrayList<>(List.of(prefix + describe() + "."));
         listChoices().forEach(choice -> lines.add("  " + choice));
         return lines;
-    }
-
-    private String locate(String name) {
-        return store.replaceFirst("/*(?=\\?|$)", "/" + name);
     }
 }

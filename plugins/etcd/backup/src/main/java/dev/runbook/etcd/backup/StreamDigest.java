@@ -1,16 +1,17 @@
 package dev.runbook.etcd.backup;
 
 import dev.runbook.api.model.Sha256;
-import java.io.FilterInputStream;
-import java.io.FilterOutputStream;
+import dev.runbook.engine.transport.shell.wire.ProgressOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.function.LongConsumer;
+import org.apache.commons.io.input.TeeInputStream;
 
-/** Computes the size and SHA-256 of the bytes that pass through a stream. */
+/** Computes the size and SHA-256 of the bytes that pass through one stream. */
 public final class StreamDigest {
     private final MessageDigest digest = Sha256.newDigest();
     private long size;
@@ -18,7 +19,8 @@ public final class StreamDigest {
 
     public static StreamDigest of(byte[] bytes) {
         var result = new StreamDigest();
-        result.updateHashAndSize(bytes, 0, bytes.length);
+        result.digest.update(bytes);
+        result.size = bytes.length;
         return result;
     }
 
@@ -33,43 +35,12 @@ public final class StreamDigest {
 
     /** Wraps an input stream. The progress listener receives the total number of bytes read so far. */
     public InputStream wrapStream(InputStream source, LongConsumer progress) {
-        return new FilterInputStream(source) {
-            @Override
-            public int read() throws IOException {
-                var buffer = new byte[1];
-                return read(buffer, 0, 1) < 0 ? -1 : buffer[0] & 0xff;
-            }
-
-            @Override
-            public int read(byte[] buffer, int offset, int length) throws IOException {
-                int read = in.read(buffer, offset, length);
-                if (read > 0) {
-                    updateHashAndSize(buffer, offset, read);
-                    progress.accept(size);
-                }
-                return read;
-            }
-        };
+        return new TeeInputStream(
+                source, new ProgressOutputStream(wrapStream(OutputStream.nullOutputStream()), progress));
     }
 
     public OutputStream wrapStream(OutputStream target) {
-        return new FilterOutputStream(target) {
-            @Override
-            public void write(int value) throws IOException {
-                write(new byte[] {(byte) value}, 0, 1);
-            }
-
-            @Override
-            public void write(byte[] buffer, int offset, int length) throws IOException {
-                out.write(buffer, offset, length);
-                updateHashAndSize(buffer, offset, length);
-            }
-        };
-    }
-
-    private void updateHashAndSize(byte[] buffer, int offset, int length) {
-        digest.update(buffer, offset, length);
-        size += length;
+        return new ProgressOutputStream(new DigestOutputStream(target, digest), count -> size = count);
     }
 
     public long size() {

@@ -123,7 +123,7 @@ class HostFileReviewTest {
             }
 
             @Override
-            public SortedMap<String, byte[]> readHostArchives(Path local) {
+            public SortedMap<String, byte[]> readHostFiles(Path local) {
                 return new TreeMap<>(Map.of("cp1", tar));
             }
 

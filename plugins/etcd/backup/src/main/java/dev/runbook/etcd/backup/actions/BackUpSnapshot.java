@@ -14,7 +14,7 @@ import dev.runbook.etcd.cluster.client.MemberUnreachableException;
 import dev.runbook.etcd.cluster.client.TunnelledMemberConnector;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.cluster.simulation.SimulatedControlPlane;
-import dev.runbook.etcd.cluster.snapshot.BackupResolver;
+import dev.runbook.etcd.cluster.wal.EndOfLog;
 import dev.runbook.etcd.cluster.wal.RemoteWal;
 import dev.runbook.etcd.core.client.SnapshotProgressListener;
 import dev.runbook.etcd.core.client.SnapshotTransferResult;
@@ -90,7 +90,7 @@ public record BackUpSnapshot(
         }
 
         @Override
-        public RemoteWal.Presence findEntry(BackupResolver.EndOfLog end) {
+        public RemoteWal.Presence findEntry(EndOfLog end) {
             return action.database()
                     .map(database -> new RemoteWal(node, database.replaceFirst("/snap/db$", "/wal")).findEntry(end))
                     .orElse(RemoteWal.Presence.UNKNOWN);

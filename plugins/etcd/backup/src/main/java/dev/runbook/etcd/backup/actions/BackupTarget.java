@@ -1,5 +1,6 @@
 package dev.runbook.etcd.backup.actions;
 
+import dev.runbook.etcd.backup.BackupName;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -59,19 +60,11 @@ public record BackupTarget(
 
     /** Returns the backup's location as accepted by {@code snapshot} inputs and the {@code backups} commands. */
     public String location() {
-        return resolveInStore(stem);
+        return BackupName.resolveInStore(store, stem);
     }
 
     @Override
     public String toString() {
-        return resolveInStore(name());
-    }
-
-    /** Appends a file name to the backup store's URL, keeping any query string at the end. */
-    private String resolveInStore(String name) {
-        int options = store.indexOf('?');
-        return options < 0
-                ? store + "/" + name
-                : store.substring(0, options).replaceAll("/+$", "") + "/" + name + store.substring(options);
+        return BackupName.resolveInStore(store, name());
     }
 }

@@ -8,7 +8,7 @@ import dev.runbook.etcd.backup.BackupSide;
 import dev.runbook.etcd.backup.LossReport;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
-import dev.runbook.etcd.cluster.snapshot.BackupResolver;
+import dev.runbook.etcd.cluster.wal.EndOfLog;
 import dev.runbook.etcd.cluster.wal.RemoteWal;
 import dev.runbook.etcd.core.client.SnapshotTransferResult;
 import java.io.IOException;
@@ -35,7 +35,7 @@ public interface BackupWriter extends HostService.Factory, DownloadUrlProvider {
         EtcdMemberClient openMember() throws NodeUnreachableException, MemberUnreachableException;
 
         /** Looks for a shipped entry in the member's log, which only a connection to its host can read. */
-        default RemoteWal.Presence findEntry(BackupResolver.EndOfLog end) {
+        default RemoteWal.Presence findEntry(EndOfLog end) {
             return RemoteWal.Presence.UNKNOWN;
         }
     }

@@ -6,10 +6,9 @@ import dev.runbook.etcd.backup.BackupName;
 import dev.runbook.etcd.backup.catalog.BackupPart.ManifestState;
 import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.backup.store.StoredObject;
+import dev.runbook.etcd.core.identity.ClusterId;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * A backup as listed in a backup store.
@@ -173,12 +172,55 @@ public record Backup(
         return findSnapshotContent().map(BackupManifest.Snapshot::revision).orElse(Math.max(0, name.revision()));
     }
 
+    /** Returns the ID of the snapshot's cluster, which is unknown without a readable manifest. */
+    public ClusterId clusterId() {
+        return findSnapshotContent()
+                .map(snapshot -> ClusterId.parse(snapshot.clusterId()))
+                .orElse(ClusterId.UNKNOWN);
+    }
+
+    /** Returns the last entry that a complete snapshot has applied. Backups of earlier versions do not record it. */
+    public Optional<Long> findIndex() {
+        return findSnapshotContent().filter(_ -> hasCompleteSnapshot()).flatMap(BackupManifest.Snapshot::raftIndex);
+    }
+
+    public boolean isNewerThan(BackupName other) {
+        return BackupName.OLDEST_FIRST.compare(name, other) > 0;
+    }
+
+    /** Returns what the readable manifests record about the files of each host. */
+    public List<BackupManifest.Files> listHostFiles() {
+        return hostFileParts().stream()
+                .flatMap(part -> part.parsedManifest().stream())
+                .map(BackupManifest::content)
+                .filter(BackupManifest.Files.class::isInstance)
+                .map(BackupManifest.Files.class::cast)
+                .toList();
+    }
+
+    public List<BackupStoreObject> parseObjects() {
+        return objects.stream()
+                .flatMap(object -> BackupStoreObject.fromStoredObject(object).stream())
+                .toList();
+    }
+
+    /** Returns this backup without the host files that are missing or still being uploaded. Its snapshot may be the only base of a log. */
+    public Backup withCompleteParts() {
+        var complete =
+                parts.stream().filter(part -> part.findProblem().isEmpty()).toList();
+        var names = complete.stream().map(BackupPart::name).toList();
+        var needed = parseObjects().stream()
+                .filter(object -> object.role() == BackupStoreObject.ObjectType.CHECK || names.contains(object.part()))
+                .map(BackupStoreObject::stored)
+                .toList();
+        return hasCompleteSnapshot() && !isUnreadable()
+                ? new Backup(directory, name, complete, checks, needed, futureDated, readFailure)
+                : this;
+    }
+
     /** Returns the location that selects this backup, given the URL or the path of the store in which it was found. */
     public String formatLocationIn(String store) {
-        var urlAndOptions = store.split("(?=\\?)", 2);
-        var location = Stream.of(urlAndOptions[0].replaceAll("/+$", ""), directory(), name().baseName())
-                .filter(part -> !part.isEmpty())
-                .collect(Collectors.joining("/"));
-        return urlAndOptions.length == 1 ? location : location + urlAndOptions[1];
+        var path = resolveObjectName(name.baseName());
+        return store.isEmpty() ? path : BackupName.resolveInStore(store, path);
     }
 }

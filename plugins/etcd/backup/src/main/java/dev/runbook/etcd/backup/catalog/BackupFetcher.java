@@ -148,7 +148,7 @@ public final class BackupFetcher {
     }
 
     /** The files of one host in a backup, with the decrypted tar archive and the manifest exactly as stored. */
-    public record FetchedHostArchive(
+    public record FetchedHostFiles(
             RawBackupManifest source, BackupManifest.Files content, ByteBuffer tar, HostFileTarArchive archive) {}
 
     /** A backup manifest together with its original JSON text and the signature of that text, if any. */
@@ -161,8 +161,8 @@ public final class BackupFetcher {
      * @throws BackupCryptoException if an archive is unsafe or contradicts its manifest, or if the hosts have different
      *     CAs
      */
-    public SortedMap<String, FetchedHostArchive> fetchHostArchives(Backup backup) throws IOException {
-        var parts = new TreeMap<String, FetchedHostArchive>();
+    public SortedMap<String, FetchedHostFiles> fetchHostFiles(Backup backup) throws IOException {
+        var parts = new TreeMap<String, FetchedHostFiles>();
         var archives = new TreeMap<String, HostFileTarArchive>();
         long remaining = MAX_HOST_ARCHIVE_BYTES;
         for (var part : backup.hostFileParts()) {
@@ -175,7 +175,7 @@ public final class BackupFetcher {
                             "the total size of the host archives exceeds " + (MAX_HOST_ARCHIVE_BYTES >> 20)
                                     + " MiB when backup part " + part.name() + " is included");
                 }
-                var fetched = fetchHostArchive(backup, source);
+                var fetched = fetchFilesOfHost(backup, source);
                 parts.put(part.name(), fetched);
                 archives.put(part.name(), fetched.archive());
             }
@@ -187,7 +187,15 @@ public final class BackupFetcher {
         return parts;
     }
 
-    private FetchedHostArchive fetchHostArchive(Backup backup, RawBackupManifest source) throws IOException {
+    /** Like {@link #fetchHostFiles}, but fails if the files of any host are incomplete. */
+    public SortedMap<String, FetchedHostFiles> fetchAllHostFiles(Backup backup) throws IOException {
+        for (var part : backup.hostFileParts()) {
+            readManifest(backup, part.name());
+        }
+        return fetchHostFiles(backup);
+    }
+
+    private FetchedHostFiles fetchFilesOfHost(Backup backup, RawBackupManifest source) throws IOException {
         var manifest = source.manifest();
         var tar = new ByteArrayOutputStream();
         downloadAndVerify(backup, manifest, tar);
@@ -196,7 +204,7 @@ public final class BackupFetcher {
             var archive = HostFileTarArchive.read(new ByteArrayInputStream(bytes));
             if (manifest.content() instanceof BackupManifest.Files files
                     && files.files().equals(archive.computeChecksumsByPath())) {
-                return new FetchedHostArchive(source, files, ByteBuffer.wrap(bytes), archive);
+                return new FetchedHostFiles(source, files, ByteBuffer.wrap(bytes), archive);
             }
             throw createBackupRejectedError(
                     backup, "the files in backup part " + manifest.part() + " do not match its manifest");
@@ -237,14 +245,14 @@ public final class BackupFetcher {
         if (part.isUntrusted()) {
             throw createUnusablePartError(backup, part);
         }
-        var manifest = switch (BackupPart.parseManifest(json, writtenAs, partName)) {
-            case ManifestState.ParsedManifest(var read) -> read;
-            case ManifestState.UnreadableManifest(var reason) ->
-                throw createCorruptionError(name, "the manifest cannot be read: " + reason);
-            case ManifestState.UntrustedManifest(var reason) -> throw createCorruptionError(name, reason);
-            case ManifestState.MissingManifest() ->
-                throw createCorruptionError(name, "the backup manifest no longer exists in the store");
-        };
+        var state = BackupPart.parseManifest(json, writtenAs, partName);
+        if (!(state instanceof ManifestState.ParsedManifest(var manifest))) {
+            throw createCorruptionError(
+                    name,
+                    new BackupPart(partName, part.data(), state, part.signed())
+                            .findProblem()
+                            .orElseThrow());
+        }
         // Accept an unencrypted part of an encrypted backup only if its manifest is signed, which proves that no
         // attacker added the part. A part may be left unencrypted on purpose so that hosts can download it directly.
         if (backup.isEncrypted() && manifest.stored().recipients().isEmpty() && signers.isEmpty()) {

@@ -79,11 +79,7 @@ public record BackupVerifier(BackupFetcher fetcher, Clock clock) {
         } finally {
             Files.deleteIfExists(file);
         }
-        for (var part : backup.hostFileParts()) {
-            // Read each manifest first to detect incomplete host archives, which would otherwise be skipped silently.
-            fetcher.fetchManifest(backup, part.name());
-        }
-        int hosts = fetcher.fetchHostArchives(backup).size();
+        int hosts = fetcher.fetchAllHostFiles(backup).size();
         return result
                 + (hosts == 0 ? "" : "; the files of " + CountFormatter.format(hosts, "host") + " are intact")
                 + "; " + describeSignatureStatus(backup);

@@ -41,6 +41,11 @@ public final class BackupStoreException extends IOException {
         return kind;
     }
 
+    /** Returns whether any failure is a store's failure of the given kind. */
+    public static boolean hasKind(Exception failure, FailureKind kind) {
+        return failure instanceof BackupStoreException refusal && refusal.kind == kind;
+    }
+
     /** Returns whether the user must correct a URL or a name, rather than the store or its credentials. */
     public boolean isCausedByInput() {
         return kind == FailureKind.INVALID || kind == FailureKind.MISSING;

@@ -8,6 +8,7 @@ import dev.runbook.engine.crypto.AgeRecipients;
 import dev.runbook.engine.crypto.BackupCryptoException;
 import dev.runbook.engine.crypto.EncodingStreams;
 import dev.runbook.engine.crypto.SshSigner;
+import dev.runbook.engine.formats.io.BulkOutputStream;
 import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.etcd.backup.BackupJsonCodec;
 import dev.runbook.etcd.backup.BackupManifest;
@@ -30,7 +31,6 @@ import dev.runbook.etcd.core.store.StreamingRevisionScanner;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -39,6 +39,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Locale;
 import java.util.Optional;
+import org.apache.commons.io.output.TeeOutputStream;
 
 /**
  * Writes compressed and encrypted backups to stores. Each part's manifest is written last, so a part without a manifest
@@ -85,7 +86,12 @@ public record DefaultBackupWriter(
         try (var store = stores.open(target.store());
                 var metadata = new SnapshotMetadataCollector(source, readEarlierBackups(store))) {
             var stored = writeBackupPart(store, target, "", plain -> {
-                var streamed = source.stream(new RevisionScanningOutputStream(plain, revision));
+                var streamed = source.stream(new TeeOutputStream(plain, new BulkOutputStream() {
+                    @Override
+                    public void write(byte[] bytes, int from, int length) {
+                        revision.scanChunk(ByteBuffer.wrap(bytes, from, length));
+                    }
+                }));
                 long latest = findLatestRevision(revision, target);
                 metadata.start(latest, revision.findConsistentIndex());
                 return new WrittenData(streamed.size(), streamed.sha256(), insertRevision(target, latest));
@@ -226,27 +232,6 @@ public record DefaultBackupWriter(
                 stored.size() / 1e6,
                 stored.object(),
                 stored.recipients().isEmpty() ? ", not encrypted" : "");
-    }
-
-    /** An output stream that also passes its bytes to the revision scanner. */
-    private static final class RevisionScanningOutputStream extends FilterOutputStream {
-        private final StreamingRevisionScanner revision;
-
-        RevisionScanningOutputStream(OutputStream out, StreamingRevisionScanner revision) {
-            super(out);
-            this.revision = revision;
-        }
-
-        @Override
-        public void write(byte[] bytes, int from, int length) throws IOException {
-            revision.scanChunk(ByteBuffer.wrap(bytes, from, length));
-            out.write(bytes, from, length);
-        }
-
-        @Override
-        public void write(int value) throws IOException {
-            write(new byte[] {(byte) value}, 0, 1);
-        }
     }
 
     /** The source of a backup part's data, which writes the bytes and reports their size and hash. */

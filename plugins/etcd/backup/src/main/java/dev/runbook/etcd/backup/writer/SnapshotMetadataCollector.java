@@ -99,7 +99,8 @@ final class SnapshotMetadataCollector implements AutoCloseable {
                         .orElse(List.of())),
                 Optional.empty(),
                 source.side(),
-                Optional.of(snapshotIndex));
+                Optional.of(snapshotIndex),
+                Optional.empty());
         if (earlier.isEmpty() || closed) {
             return snapshot;
         }

@@ -75,12 +75,12 @@ public final class CachingSnapshotReader implements SnapshotReader {
 
     @Override
     public Optional<BackupStoreFile> findStoredFile(Path path) {
-        return backups.findBackupStoreLocation(path);
+        return backups.describe(path).stored();
     }
 
     /** Returns the snapshot as the user named it, because a downloaded or decompressed copy is only temporary. */
     public String describeOrigin(Path path) {
-        return backups.describeOrigin(path);
+        return backups.describe(path).origin();
     }
 
     @Override
@@ -119,7 +119,7 @@ public final class CachingSnapshotReader implements SnapshotReader {
     private CacheEntry getOrLoadEntry(Path path) {
         return missing.computeIfAbsent(path, remote::fetch)
                 .<CacheEntry>map(CacheEntry.InvalidSnapshot::new)
-                .orElseGet(() -> entries.computeIfAbsent(backups.resolveUncompressedPath(path), this::loadSnapshot));
+                .orElseGet(() -> entries.computeIfAbsent(backups.describe(path).content(), this::loadSnapshot));
     }
 
     @Override
@@ -179,7 +179,7 @@ public final class CachingSnapshotReader implements SnapshotReader {
         if (!(getOrLoadEntry(path) instanceof CacheEntry.LoadedSnapshot(var facts, var _))) {
             return Optional.empty();
         }
-        try (var file = FileChannel.open(backups.resolveUncompressedPath(path))) {
+        try (var file = FileChannel.open(backups.describe(path).content())) {
             return DatabaseSampler.sampleWrites(
                     RemoteBboltFile.open((offset, length) ->
                             Channels.newInputStream(file.position(offset)).readNBytes(length)),
@@ -277,7 +277,7 @@ public final class CachingSnapshotReader implements SnapshotReader {
     }
 
     private CacheEntry loadSnapshot(Path path) {
-        var described = backups.readFactsFromManifest(path);
+        var described = backups.describe(path).manifestFacts();
         if (described.isPresent()) {
             return new CacheEntry.RemoteSnapshot(described.get());
         }

@@ -1,18 +1,13 @@
 package dev.runbook.etcd.cluster.wal;
 
-import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.model.HostQueryResult;
-import dev.runbook.engine.runtime.facts.CachingHostQueryClient;
 import dev.runbook.engine.transport.Node;
-import dev.runbook.engine.transport.shell.RemoteShellNode;
-import dev.runbook.etcd.cluster.facts.gather.MemberDataFactCollector;
-import dev.runbook.etcd.cluster.snapshot.BackupResolver;
 import dev.runbook.etcd.core.bbolt.CorruptPageException;
 import dev.runbook.etcd.core.history.LogClock;
-import dev.runbook.etcd.core.history.MemberLog;
+import dev.runbook.etcd.core.history.LogSource;
 import dev.runbook.etcd.core.wal.ReplayLogWriter;
 import dev.runbook.etcd.core.wal.WriteAheadLog;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Files;
@@ -25,7 +20,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** Reads a WAL directory on a host, also while the member is writing to it. Not thread-safe. */
-public final class RemoteWal implements MemberLog.Reader {
+public final class RemoteWal implements LogSource.Reader {
     /** The number of 4 KiB blocks at the start of a segment in which a Lease renewal is expected. */
     private static final int HEAD_BLOCKS = 128;
 
@@ -33,41 +28,53 @@ public final class RemoteWal implements MemberLog.Reader {
     private static final int ATTEMPTS = 3;
 
     private final Node node;
-    private final CachingHostQueryClient host;
-    private final String directory;
+    private final SegmentReader segments;
     private final Map<String, WriteAheadLog.Segment> downloaded = new HashMap<>();
 
-    private final Function<String, Optional<Path>> copies;
+    private Optional<Function<String, Path>> copies = Optional.empty();
     private boolean hasFailedRead;
 
     public RemoteWal(Node node, String directory) {
-        this(node, directory, _ -> Optional.empty());
+        this.node = node;
+        segments = new SegmentReader(node, directory);
     }
 
-    /** Creates a reader that downloads only what the local copy of a segment lacks. {@code copies} locates a copy by the segment's name. */
-    public RemoteWal(Node node, String directory, Function<String, Optional<Path>> copies) {
-        this.copies = copies;
-        this.node = node;
-        this.host = new CachingHostQueryClient(node);
-        this.directory = directory;
+    /** Makes later reads download only what the local copy of a segment lacks. The argument locates a copy by the segment's name. */
+    public RemoteWal keepCopies(Function<String, Path> locator) {
+        copies = Optional.of(locator);
+        return this;
     }
 
     /** Reads the start of the log. Returns empty if the directory has no readable segment. */
     public Optional<WalReach> readReach() throws NodeUnreachableException {
-        for (var name : listSegments()) {
-            var head = readHead(name).orElse(new byte[0]);
-            var log = new WriteAheadLog(List.of(new WriteAheadLog.Segment(name, MemorySegment.ofArray(head))));
-            if (log.clusterId() != 0
-                    && host.queryUncached(new HostQuery.FileStatQuery(directory + "/" + name))
-                            instanceof HostQueryResult.PathInfo file) {
-                return Optional.of(new WalReach(
-                        log.memberId(),
-                        log.clusterId(),
-                        !name.equals(ReplayLogWriter.SEGMENT),
-                        findFirstTime(log).orElse(file.modified())));
+        try {
+            for (var name : segments.list()) {
+                var reach = readReach(name);
+                if (reach.isPresent()) {
+                    return reach;
+                }
             }
+        } catch (IOException _) {
+            hasFailedRead = true;
         }
         return Optional.empty();
+    }
+
+    private Optional<WalReach> readReach(String name) throws NodeUnreachableException {
+        try {
+            var head = MemorySegment.ofArray(segments.read(name, 0, HEAD_BLOCKS).bytes());
+            var log = new WriteAheadLog(List.of(new WriteAheadLog.Segment(name, head)));
+            var since = findFirstTime(log)
+                    .orElse(SegmentReader.readAttributes(node, segments.resolve(name))
+                            .modified());
+            return Optional.of(
+                            new WalReach(log.memberId(), log.clusterId(), !name.equals(ReplayLogWriter.SEGMENT), since))
+                    .filter(_ -> log.clusterId() != 0);
+        } catch (IOException e) {
+            // The member may just have purged the segment.
+            hasFailedRead |= !(e instanceof FileNotFoundException);
+            return Optional.empty();
+        }
     }
 
     private static Optional<Instant> findFirstTime(WriteAheadLog log) {
@@ -88,17 +95,14 @@ public final class RemoteWal implements MemberLog.Reader {
     /** Reads from the segment with an index, and includes the given number of earlier segments. */
     public WriteAheadLog readFrom(long index, int earlierSegments) throws IOException {
         try {
-            var names = listSegments();
-            long older = names.stream()
-                    .filter(name -> MemberDataFactCollector.parseIndex(MemberDataFactCollector.SEGMENT, name) <= index)
-                    .count();
-            var needed = names.subList((int) Math.max(0, older - 1 - earlierSegments), names.size());
+            var names = segments.list();
+            var needed = names.subList(
+                    Math.max(0, SegmentReader.findSegmentOf(index, names) - earlierSegments), names.size());
             var log = read(needed);
             for (int attempt = 1; attempt < ATTEMPTS && log.hasDamagedEnd(); attempt++) {
                 downloaded.remove(names.getLast());
-                var copy = copies.apply(names.getLast());
-                if (copy.isPresent()) {
-                    Files.deleteIfExists(copy.get());
+                if (copies.isPresent()) {
+                    Files.deleteIfExists(copies.get().apply(names.getLast()));
                 }
                 log = read(needed);
             }
@@ -119,19 +123,17 @@ public final class RemoteWal implements MemberLog.Reader {
     }
 
     /** Looks for the last shipped entry. A revision cannot show that entry, because reverted disks repeat the revisions. */
-    public Presence findEntry(BackupResolver.EndOfLog end) {
+    public Presence findEntry(EndOfLog end) {
         long index = end.index();
         try {
-            if (listSegments().stream()
-                    .noneMatch(name ->
-                            MemberDataFactCollector.parseIndex(MemberDataFactCollector.SEGMENT, name) <= index)) {
+            if (SegmentReader.findSegmentOf(index, segments.list()) < 0) {
                 return Presence.UNKNOWN;
             }
             var log = readFrom(index, 0);
             var span = log.findSpanAfter(index).filter(entries -> entries.firstIndex() <= index);
             if (span.isEmpty()
                     || end.fingerprint() == 0
-                    || !Long.toHexString(log.clusterId()).equals(end.clusterId())) {
+                    || log.clusterId() != end.clusterId().value()) {
                 return Presence.UNKNOWN;
             }
             if (span.get().getRaftEntry(index).computeFingerprint() == end.fingerprint()) {
@@ -148,13 +150,7 @@ public final class RemoteWal implements MemberLog.Reader {
         return hasFailedRead;
     }
 
-    private HostQueryResult query(HostQuery query) throws NodeUnreachableException {
-        var result = host.queryUncached(query);
-        hasFailedRead |= result instanceof HostQueryResult.QueryFailure;
-        return result;
-    }
-
-    private WriteAheadLog read(List<String> names) throws IOException, NodeUnreachableException {
+    private WriteAheadLog read(List<String> names) throws IOException {
         for (var name : names) {
             if (!downloaded.containsKey(name)) {
                 downloaded.put(name, download(name));
@@ -164,35 +160,9 @@ public final class RemoteWal implements MemberLog.Reader {
     }
 
     /** Downloads a segment up to its preallocated space. */
-    private WriteAheadLog.Segment download(String name) throws IOException, NodeUnreachableException {
-        if (!(node instanceof RemoteShellNode real)) {
-            throw new IOException("a simulated host has no history");
-        }
-        var download = new SegmentDownload(real, directory + "/" + name, readSize(name));
-        var copy = copies.apply(name);
-        return new WriteAheadLog.Segment(name, copy.isPresent() ? download.update(copy.get()) : download.read());
-    }
-
-    private long readSize(String name) throws IOException, NodeUnreachableException {
-        if (host.queryUncached(new HostQuery.FileStatQuery(directory + "/" + name))
-                instanceof HostQueryResult.PathInfo file) {
-            return file.size();
-        }
-        throw new IOException(name + " is unreadable or was just purged");
-    }
-
-    private List<String> listSegments() throws NodeUnreachableException {
-        return query(new HostQuery.DirectoryListingQuery(directory)) instanceof HostQueryResult.NameList(var names)
-                ? names.stream()
-                        .filter(MemberDataFactCollector.SEGMENT.asMatchPredicate())
-                        .toList()
-                : List.of();
-    }
-
-    private Optional<byte[]> readHead(String name) throws NodeUnreachableException {
-        return query(new HostQuery.FileBlocksQuery(directory + "/" + name, 0, HEAD_BLOCKS))
-                        instanceof HostQueryResult.BinaryContent content
-                ? Optional.of(content.toByteArray())
-                : Optional.empty();
+    private WriteAheadLog.Segment download(String name) throws IOException {
+        var download = new SegmentDownload(node, segments.resolve(name));
+        return new WriteAheadLog.Segment(
+                name, copies.isPresent() ? download.update(copies.get().apply(name)) : download.read());
     }
 }

@@ -1,18 +1,18 @@
 package dev.runbook.etcd.cluster.wal;
 
-import dev.runbook.api.action.HostQuery;
+import static dev.runbook.etcd.cluster.wal.SegmentReader.BLOCK;
+
+import com.google.common.primitives.Bytes;
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient;
-import dev.runbook.etcd.cluster.facts.gather.MemberDataFactCollector;
+import dev.runbook.etcd.core.identity.ClusterId;
 import dev.runbook.etcd.core.wal.CommittedEntryReader;
 import dev.runbook.etcd.core.wal.CommittedEntryReader.EntryConsumer;
-import dev.runbook.etcd.core.wal.CommittedEntryReader.Stop;
 import dev.runbook.etcd.core.wal.LogGapException;
+import dev.runbook.etcd.core.wal.WalRecordReader.Result;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 
@@ -21,15 +21,14 @@ import java.util.List;
  * keeps no file open there. An instance cannot be used after a failure.
  */
 public final class RemoteWalFollower {
-    private static final int BLOCK = HostQuery.FileBlocksQuery.BLOCK_BYTES;
+
     private static final int MIN_BLOCKS = 8;
     private static final int MAX_BLOCKS = 512;
-    private static final Duration DEADLINE = Duration.ofSeconds(30);
 
     /** A member can apply an entry just before it writes the entry to its log. */
     private static final int ATTEMPTS = 5;
 
-    private final Node node;
+    private final SegmentReader reader;
     private final String directory;
     private final long startIndex;
     private final CommittedEntryReader entries;
@@ -44,11 +43,11 @@ public final class RemoteWalFollower {
     private int blocks = MAX_BLOCKS;
 
     /** Creates a follower that begins with the segment that should have the given entry. */
-    public RemoteWalFollower(Node node, String directory, long clusterId, long startIndex) {
-        this.node = node;
+    public RemoteWalFollower(Node node, String directory, ClusterId clusterId, long startIndex) {
+        reader = new SegmentReader(node, directory);
         this.directory = directory;
         this.startIndex = startIndex;
-        entries = new CommittedEntryReader(clusterId);
+        entries = new CommittedEntryReader(clusterId.value());
     }
 
     /**
@@ -67,7 +66,7 @@ public final class RemoteWalFollower {
                 if (entries.committedIndex() > applied) {
                     break;
                 }
-                if (stop == Stop.INVALID_RECORD) {
+                if (stop == Result.DAMAGED) {
                     throw new LogGapException(segment + " has a damaged record at byte " + offset);
                 }
                 segment = next;
@@ -84,19 +83,17 @@ public final class RemoteWalFollower {
     }
 
     private List<String> listSegments() throws IOException, NodeUnreachableException {
-        if (!(query(new HostQuery.DirectoryListingQuery(directory)) instanceof HostQueryResult.NameList(var found))) {
-            throw new IOException("cannot list " + directory + ". Log in as root, or set `ansible_become: true`");
+        List<String> names;
+        try {
+            names = reader.list();
+        } catch (IOException e) {
+            throw new IOException(e.getMessage() + ". Log in as root, or set `ansible_become: true`", e);
         }
-        var names = found.stream()
-                .filter(MemberDataFactCollector.SEGMENT.asMatchPredicate())
-                .toList();
+        if (names.isEmpty()) {
+            throw new IOException(directory + " has no segment");
+        }
         if (segment.isEmpty()) {
-            for (var name : names) {
-                if (segment.isEmpty()
-                        || MemberDataFactCollector.parseIndex(MemberDataFactCollector.SEGMENT, name) <= startIndex) {
-                    segment = name;
-                }
-            }
+            segment = names.get(Math.max(0, SegmentReader.findSegmentOf(startIndex, names)));
         }
         if (!names.contains(segment)) {
             throw new LogGapException("the next segment in " + directory + " was purged or removed");
@@ -105,15 +102,16 @@ public final class RemoteWalFollower {
     }
 
     /** Reads to the end of the segment, or until an entry after the given one is committed. */
-    private Stop readSegment(long index, EntryConsumer consumer) throws IOException, NodeUnreachableException {
+    private Result readSegment(long index, EntryConsumer consumer) throws IOException, NodeUnreachableException {
         long first = offset;
         long start = offset - overlap.length;
         byte[] bytes = {};
         while (true) {
-            var chunk = readBlocks((start + bytes.length) / BLOCK);
-            boolean isEndOfFile = chunk.length < blocks * BLOCK;
-            bytes = Arrays.copyOf(bytes, bytes.length + chunk.length);
-            System.arraycopy(chunk, 0, bytes, bytes.length - chunk.length, chunk.length);
+            var chunk = reader.read(segment, start + bytes.length, blocks);
+            bytes = Bytes.concat(bytes, chunk.bytes());
+            if (bytes.length < overlap.length && !chunk.isLast()) {
+                continue;
+            }
             if (bytes.length < overlap.length || !Arrays.equals(bytes, 0, overlap.length, overlap, 0, overlap.length)) {
                 throw new LogGapException(directory + "/" + segment + " was replaced");
             }
@@ -123,28 +121,14 @@ public final class RemoteWalFollower {
             start += kept;
             bytes = Arrays.copyOfRange(bytes, kept, bytes.length);
             overlap = Arrays.copyOf(bytes, (int) (offset - start));
-            if (progress.stop() != Stop.NEEDS_MORE_BYTES || isEndOfFile || entries.committedIndex() > index) {
+            if (progress.stop() != Result.INCOMPLETE || chunk.isLast() || entries.committedIndex() > index) {
                 // The next call probably finds a similar amount.
                 blocks = Math.clamp((offset - first) * 3 / 2 / BLOCK, MIN_BLOCKS, MAX_BLOCKS);
-                return isEndOfFile && progress.stop() == Stop.NEEDS_MORE_BYTES && bytes.length > overlap.length
-                        ? Stop.INVALID_RECORD
+                return chunk.isLast() && progress.stop() == Result.INCOMPLETE && bytes.length > overlap.length
+                        ? Result.DAMAGED
                         : progress.stop();
             }
             blocks = Math.min(MAX_BLOCKS, 4 * blocks);
         }
-    }
-
-    private byte[] readBlocks(long first) throws IOException, NodeUnreachableException {
-        var path = directory + "/" + segment;
-        var result = query(new HostQuery.FileBlocksQuery(path, first, blocks));
-        if (result instanceof HostQueryResult.BinaryContent content) {
-            return content.toByteArray();
-        }
-        throw new IOException(path + " is unreadable or was just purged"
-                + (result instanceof HostQueryResult.QueryFailure(var reason) ? ": " + reason : ""));
-    }
-
-    private HostQueryResult query(HostQuery query) throws NodeUnreachableException {
-        return node.query(List.of(query), DEADLINE).getFirst();
     }
 }

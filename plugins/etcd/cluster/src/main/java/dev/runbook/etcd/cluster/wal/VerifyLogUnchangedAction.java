@@ -1,10 +1,8 @@
 package dev.runbook.etcd.cluster.wal;
 
 import dev.runbook.api.action.Execution;
-import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.ActionResult;
-import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.StoredName;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.engine.transport.shell.result.ActionResultParser;
@@ -12,12 +10,10 @@ import dev.runbook.engine.transport.shell.wire.Stopwatch;
 import dev.runbook.etcd.cluster.action.ControllerAction;
 import dev.runbook.etcd.cluster.client.TunnelledMemberConnector;
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
-import dev.runbook.etcd.cluster.facts.gather.RemoteWalTail;
 import dev.runbook.etcd.core.bbolt.CorruptPageException;
 import dev.runbook.etcd.core.wal.WalTailReader;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.stream.Stream;
 
 /**
@@ -56,14 +52,7 @@ public record VerifyLogUnchangedAction(String directory, String segment, long te
         var node = TunnelledMemberConnector.of(context.host()).node();
         WalTailReader.WalEndPosition end;
         try {
-            if (!(node.query(List.of(new HostQuery.DirectoryListingQuery(directory)), deadline())
-                            .getFirst()
-                    instanceof HostQueryResult.NameList(var names))) {
-                throw new IOException("cannot list the directory");
-            }
-            var later = names.stream()
-                    .filter(name -> name.endsWith(".wal") && name.compareTo(segment) > 0)
-                    .sorted();
+            var later = new SegmentReader(node, directory).list().stream().filter(name -> name.compareTo(segment) > 0);
             end = new RemoteWalTail(node)
                     .read(directory, Stream.concat(Stream.of(segment), later).toList())
                     .getLogEnd();

@@ -20,6 +20,20 @@ public sealed interface RecoveryTarget {
     /** The end of the log, including every write that may have been acknowledged. */
     record Latest() implements RecoveryTarget {}
 
+    /** Returns whether this target precedes a point. The end of the log precedes no point. */
+    default boolean isBefore(long revision, Instant time) {
+        return this instanceof Revision(var number)
+                ? number < revision
+                : this instanceof Time(var own) && own.isBefore(time);
+    }
+
+    /** Returns whether this target follows a point. The end of the log follows every point. */
+    default boolean isAfter(long revision, Instant time) {
+        return this instanceof Revision(var number)
+                ? number > revision
+                : !(this instanceof Time(var own)) || own.isAfter(time);
+    }
+
     /** Parses a revision, an RFC 3339 time or {@code latest}. */
     static Optional<RecoveryTarget> parse(String text) {
         if (text.equals("latest")) {

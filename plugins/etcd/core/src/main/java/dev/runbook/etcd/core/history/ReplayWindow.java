@@ -36,7 +36,7 @@ public final class ReplayWindow implements ChangeHistory {
     private static final int MAX_REMEMBERED_CHANGES = 10_000;
 
     private final SnapshotContents snapshot;
-    private final MemberLog source;
+    private final LogSource source;
     private final WriteAheadLog.Span entries;
     private final long startIndex;
     private final long endIndex;
@@ -54,7 +54,7 @@ public final class ReplayWindow implements ChangeHistory {
 
     ReplayWindow(
             SnapshotContents snapshot,
-            MemberLog source,
+            LogSource source,
             WriteAheadLog.Span entries,
             long endIndex,
             End end,
@@ -76,7 +76,7 @@ public final class ReplayWindow implements ChangeHistory {
 
     /** Replays entries that are known to continue the snapshot, and to be committed up to {@code endIndex}. */
     public static ReplayWindow ofCommittedEntries(
-            SnapshotContents snapshot, MemberLog source, WriteAheadLog.Span entries, long endIndex)
+            SnapshotContents snapshot, LogSource source, WriteAheadLog.Span entries, long endIndex)
             throws InvalidSnapshotException {
         return new ReplayWindow(snapshot, source, entries, endIndex, End.UNCONFIRMED, List.of());
     }
@@ -85,7 +85,7 @@ public final class ReplayWindow implements ChangeHistory {
         end = lastRevision() >= leaderRevision ? End.COMPLETE : End.INCOMPLETE;
     }
 
-    public MemberLog source() {
+    public LogSource source() {
         return source;
     }
 

@@ -32,7 +32,7 @@ public final class ReplayWindowFinder {
     private @Nullable MvccKeyValue lastWrite;
 
     /** A log that continues the snapshot up to {@code endIndex}. */
-    private record Candidate(MemberLog source, WriteAheadLog log, WriteAheadLog.Span entries, long endIndex) {
+    private record Candidate(LogSource source, WriteAheadLog log, WriteAheadLog.Span entries, long endIndex) {
         boolean isUnbroken() {
             return entries.equals(log.lastSpan()) && !log.hasDamagedEnd();
         }
@@ -51,7 +51,7 @@ public final class ReplayWindowFinder {
      * @param logs the logs that the members use, followed by any copies, newest first
      * @param memberCount the size of the cluster, including the members whose logs are unavailable
      */
-    public static ReplayWindow find(SnapshotContents snapshot, List<MemberLog> logs, int memberCount)
+    public static ReplayWindow find(SnapshotContents snapshot, List<LogSource> logs, int memberCount)
             throws UnreachablePointException, InvalidSnapshotException {
         var finder = new ReplayWindowFinder(snapshot, memberCount);
         var clusters = logs.stream()
@@ -75,16 +75,16 @@ public final class ReplayWindowFinder {
      * A snapshot does not record its cluster ID, but the IDs of the members depend on the cluster token too. A log of no
      * member was stored together with the snapshot.
      */
-    private boolean hasSameMembers(List<MemberLog> cluster) {
+    private boolean hasSameMembers(List<LogSource> cluster) {
         var members = snapshot.summary().members().stream().map(Member::id).toList();
         return !members.isEmpty()
                 && cluster.stream()
                         .anyMatch(log -> !log.isOfMember()
                                 || members.contains(new MemberId(log.memberId()))
-                                || ClusterId.of(members).value() == log.clusterId());
+                                || ClusterId.of(members).equals(log.clusterId()));
     }
 
-    private Optional<ReplayWindow> findInCluster(List<MemberLog> cluster) throws InvalidSnapshotException {
+    private Optional<ReplayWindow> findInCluster(List<LogSource> cluster) throws InvalidSnapshotException {
         var logs = new ArrayList<WriteAheadLog>();
         var logsOfMembers = new ArrayList<WriteAheadLog>();
         var candidates = new ArrayList<Candidate>();
@@ -164,7 +164,7 @@ public final class ReplayWindowFinder {
                 snapshot, candidate.source(), candidate.entries(), candidate.endIndex(), end, obstacles);
     }
 
-    private Optional<Candidate> match(MemberLog source, WriteAheadLog log) {
+    private Optional<Candidate> match(LogSource source, WriteAheadLog log) {
         var entries = log.findSpanAfter(appliedIndex);
         if (entries.isEmpty()) {
             obstacles.add(describeReach(source, log));
@@ -209,7 +209,7 @@ public final class ReplayWindowFinder {
         return !hasOtherWrites;
     }
 
-    private String explainFailure(List<MemberLog> logs) {
+    private String explainFailure(List<LogSource> logs) {
         if (logs.isEmpty()) {
             return "no host has a readable write-ahead log";
         }
@@ -223,14 +223,14 @@ public final class ReplayWindowFinder {
         var first = logs.getFirst();
         try {
             return mismatch + describeReach(first, first.reader().readFrom(0)) + ", and belongs to cluster "
-                    + new ClusterId(first.clusterId());
+                    + first.clusterId();
         } catch (IOException | CorruptPageException e) {
             return mismatch + "the log in " + first.name() + " has other members, and cannot be read: "
                     + e.getMessage();
         }
     }
 
-    private static String describeReach(MemberLog source, WriteAheadLog log) {
+    private static String describeReach(LogSource source, WriteAheadLog log) {
         var entries = log.lastSpan();
         var clock = new LogClock(entries, entries.lastIndex());
         return "the log in " + source.name() + " covers Raft indexes " + entries.firstIndex() + " to "

@@ -10,6 +10,12 @@ import java.util.Collection;
  * @param value the ID as a signed long, which is negative for IDs of 2^63 and above
  */
 public record ClusterId(long value) {
+    public static final ClusterId UNKNOWN = new ClusterId(0);
+
+    /** Parses a hexadecimal ID, as stored files and members report it. Returns {@link #UNKNOWN} for any other text. */
+    public static ClusterId parse(String text) {
+        return text.matches("\\p{XDigit}{1,16}") ? new ClusterId(Long.parseUnsignedLong(text, 16)) : UNKNOWN;
+    }
     /**
      * Computes the ID of a new or restored cluster from its member IDs (etcd: genID in
      * server/etcdserver/api/membership/cluster.go). The cluster ID does not change when members later join or leave.

@@ -17,17 +17,8 @@ public final class CommittedEntryReader {
         void accept(RaftEntry entry) throws IOException;
     }
 
-    /** Why the reader has stopped. */
-    public enum Stop {
-        NEEDS_MORE_BYTES,
-        /** The rest of the segment is preallocated space. */
-        END,
-        /** The next record is damaged, or is being written. */
-        INVALID_RECORD
-    }
-
     /** The number of bytes that complete records have taken up, and what follows them. */
-    public record Progress(int bytes, Stop stop) {}
+    public record Progress(int bytes, WalRecordReader.Result stop) {}
 
     private final long clusterId;
     private final Deque<RaftEntry> uncommitted = new ArrayDeque<>();
@@ -52,13 +43,7 @@ public final class CommittedEntryReader {
             throw new LogGapException("a record after Raft index " + lastIndex + " is malformed");
         }
         crc = records.crc();
-        return new Progress(
-                (int) records.offset(),
-                switch (result) {
-                    case INCOMPLETE -> Stop.NEEDS_MORE_BYTES;
-                    case END -> Stop.END;
-                    case RECORD, DAMAGED -> Stop.INVALID_RECORD;
-                });
+        return new Progress((int) records.offset(), result);
     }
 
     private void addRecord(int type, ProtobufView data, EntryConsumer consumer) throws IOException {

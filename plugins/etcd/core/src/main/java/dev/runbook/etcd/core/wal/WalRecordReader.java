@@ -7,14 +7,15 @@ import dev.runbook.etcd.core.store.ProtobufView;
 import java.lang.foreign.MemorySegment;
 
 /** Iterates over the records in a part of a WAL segment, and verifies their checksums. See {@link WalFrame}. */
-final class WalRecordReader {
+public final class WalRecordReader {
     /** What the reader found at its position. */
-    enum Result {
+    public enum Result {
         RECORD,
         /** Preallocated space that etcd has not written yet. */
         END,
         /** A record that extends beyond the available bytes. */
         INCOMPLETE,
+        /** A record that is damaged, or is being written. */
         DAMAGED
     }
 

@@ -10,8 +10,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.LocalBinaries;
 import dev.runbook.etcd.core.history.InferredHistory;
+import dev.runbook.etcd.core.history.LogOrigin;
+import dev.runbook.etcd.core.history.LogSource;
 import dev.runbook.etcd.core.history.LoggedChange;
-import dev.runbook.etcd.core.history.MemberLog;
 import dev.runbook.etcd.core.history.RecoveryTarget;
 import dev.runbook.etcd.core.history.ReplayWindowFinder;
 import dev.runbook.etcd.core.identity.MemberId;
@@ -27,7 +28,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -114,14 +114,8 @@ class RefusedRequestsTest {
                     0, (at, key) -> applied.add(at.main() + " " + WalRequest.toKey(key.name()) + " " + at.tombstone()));
             var window = ReplayWindowFinder.find(
                     old.read(),
-                    List.of(new MemberLog(
-                            "host",
-                            "wal",
-                            Optional.empty(),
-                            log.memberId(),
-                            log.clusterId(),
-                            OptionalLong.empty(),
-                            _ -> log)),
+                    List.of(LogSource.of(
+                            new LogOrigin.OnHost(LogOrigin.Kind.MEMBER, "host", "wal"), Optional.empty(), log)),
                     1);
             var predicted = new ArrayList<String>();
             window.forEachChange(change -> predicted.add(describe(change)));

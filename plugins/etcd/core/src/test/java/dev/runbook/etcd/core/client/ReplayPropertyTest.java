@@ -11,7 +11,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.LocalBinaries;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.history.KeyspaceDigest;
-import dev.runbook.etcd.core.history.MemberLog;
+import dev.runbook.etcd.core.history.LogOrigin;
+import dev.runbook.etcd.core.history.LogSource;
 import dev.runbook.etcd.core.history.RecoveryTarget;
 import dev.runbook.etcd.core.history.ReplayWindow;
 import dev.runbook.etcd.core.history.ReplayWindowFinder;
@@ -29,7 +30,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -132,7 +132,7 @@ class ReplayPropertyTest {
         }
     }
 
-    private void checkSingleLog(SnapshotFile.SnapshotContents base, MemberLog log, RecoveryTarget target, long digest)
+    private void checkSingleLog(SnapshotFile.SnapshotContents base, LogSource log, RecoveryTarget target, long digest)
             throws InvalidSnapshotException {
         try {
             var window = ReplayWindowFinder.find(base, List.of(log), 3);
@@ -154,10 +154,9 @@ class ReplayPropertyTest {
         return damaged;
     }
 
-    private static MemberLog toMemberLog(byte[] segment) {
+    private static LogSource toMemberLog(byte[] segment) {
         var log = parseLog(segment);
-        return new MemberLog(
-                "host", "wal", Optional.empty(), log.memberId(), log.clusterId(), OptionalLong.empty(), _ -> log);
+        return LogSource.of(new LogOrigin.OnHost(LogOrigin.Kind.MEMBER, "host", "wal"), Optional.empty(), log);
     }
 
     /** Sends random requests, and returns the state directly after one of those that made a revision. */

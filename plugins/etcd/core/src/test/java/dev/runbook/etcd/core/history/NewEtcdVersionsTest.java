@@ -21,7 +21,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
@@ -144,8 +143,7 @@ class NewEtcdVersionsTest {
                 }
             }
             var log = new WriteAheadLog(segments);
-            var source = new MemberLog(
-                    "m1", "wal", Optional.empty(), log.memberId(), log.clusterId(), OptionalLong.empty(), _ -> log);
+            var source = LogSource.of(new LogOrigin.OnHost(LogOrigin.Kind.MEMBER, "m1", "wal"), Optional.empty(), log);
 
             var window = ReplayWindowFinder.find(snapshot.read(), List.of(source), 3);
 

@@ -3,12 +3,13 @@ package dev.runbook.etcd.doctor.diagnosis;
 import dev.runbook.api.model.Severity;
 import dev.runbook.etcd.cluster.datadir.RecoverySource;
 import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.core.identity.ClusterId;
 import dev.runbook.etcd.doctor.evidence.ArchiveEvidence;
 import dev.runbook.etcd.history.archive.ArchiveLoss;
 import dev.runbook.etcd.history.archive.ArchiverStatus;
 import dev.runbook.etcd.history.archive.ClusterArchive;
-import dev.runbook.etcd.history.archive.RecoverableWindow;
-import dev.runbook.etcd.history.archive.Timeline;
+import dev.runbook.etcd.history.select.RecoverableWindow;
+import dev.runbook.etcd.history.select.Timeline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -193,7 +194,8 @@ record ArchiveChecks(ClusterView cluster, ShellCommandBuilder commands) {
     }
 
     private static boolean hasEndOf(RecoverySource source, RecoverableWindow window) {
-        return source.clusterId().equals(window.clusterId()) && source.revision() >= window.lastRevision();
+        return ClusterId.parse(source.clusterId()).equals(window.clusterId())
+                && source.revision() >= window.lastRevision();
     }
 
     private NextStep buildRestoreStep(String description, RecoverableWindow window, String downtime) {

@@ -4,7 +4,7 @@ import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.history.archive.ArchiverStatus;
 import dev.runbook.etcd.history.archive.ClusterArchive;
-import dev.runbook.etcd.history.archive.RecoverableWindow;
+import dev.runbook.etcd.history.select.RecoverableWindow;
 import dev.runbook.etcd.history.source.ArchiveReader;
 import java.util.List;
 

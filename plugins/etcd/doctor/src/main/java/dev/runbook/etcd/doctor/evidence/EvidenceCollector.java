@@ -25,7 +25,7 @@ import dev.runbook.etcd.cluster.lineage.Lineage;
 import dev.runbook.etcd.cluster.model.EtcdAlarms;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.cluster.probes.PeerPortOpenProbe;
-import dev.runbook.etcd.cluster.snapshot.BackupResolver;
+import dev.runbook.etcd.cluster.wal.EndOfLog;
 import dev.runbook.etcd.cluster.wal.RemoteWal;
 import dev.runbook.etcd.operations.certificates.CertificateFileCollector;
 import java.time.Clock;
@@ -61,7 +61,7 @@ public record EvidenceCollector(
         Supplier<List<Lineage>> otherRecords,
         Clock clock,
         ExaminationSchedule schedule,
-        Map<BackupResolver.EndOfLog, RemoteWal.Presence> shippedEntries) {
+        Map<EndOfLog, RemoteWal.Presence> shippedEntries) {
     private static final Set<String> CONNECTION_CODES = Set.of(
             "unreachable",
             FactCollector.UNKNOWN_HOST_KEY,
@@ -276,10 +276,13 @@ public record EvidenceCollector(
     }
 
     /** Remembers the result, because a watch must not download the leader's log in each round. */
-    private boolean isReplaced(BackupResolver.EndOfLog end, ClusterFacts facts) {
+    private boolean isReplaced(EndOfLog end, ClusterFacts facts) {
         return facts.listServingHosts().stream()
                 .filter(host -> host.isLeader()
-                        && host.memberStatus().orElseThrow().clusterId().equals(end.clusterId()))
+                        && host.memberStatus()
+                                .orElseThrow()
+                                .clusterId()
+                                .equals(end.clusterId().toString()))
                 .anyMatch(host -> shippedEntries.computeIfAbsent(
                                 end,
                                 _ -> new RemoteWal(

@@ -10,14 +10,15 @@ import dev.runbook.etcd.cluster.datadir.RecoverySource;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.gather.RunningClusterReader;
 import dev.runbook.etcd.cluster.lineage.Lineage;
-import dev.runbook.etcd.cluster.snapshot.BackupResolver.EndOfLog;
+import dev.runbook.etcd.cluster.wal.EndOfLog;
 import dev.runbook.etcd.core.copies.DataFingerprint;
 import dev.runbook.etcd.core.copies.DataRelation;
-import dev.runbook.etcd.history.archive.RecoverableWindow;
+import dev.runbook.etcd.history.select.BackupContinuity;
+import dev.runbook.etcd.history.select.RecoverablePoints;
+import dev.runbook.etcd.history.select.RecoverableWindow;
+import dev.runbook.etcd.history.select.SideEvidence;
 import dev.runbook.etcd.history.store.BackupAccess;
-import dev.runbook.etcd.history.store.BackupContinuity;
 import dev.runbook.etcd.history.store.BackupFinder;
-import dev.runbook.etcd.history.store.SideEvidence;
 import dev.runbook.etcd.history.store.StoredLog;
 import java.io.IOException;
 import java.time.Instant;
@@ -91,24 +92,25 @@ public record LatestBackup(
     public static List<LatestBackup> find(
             BackupLocation location, BackupAccess access, List<String> givenKeyOptions, Consumer<String> notes)
             throws IOException {
-        try (var store = access.openStore(location.store())) {
-            var found = BackupFinder.findBackup(
-                    store, location.choice(), access.readAllowedSigners(), Instant.now(), new BeforeLoss(access));
+        try (var source = access.openSource(location.store(), Instant.now())) {
+            var finder = new BackupFinder(source, new BeforeLoss(access));
+            var found = finder.find(location.choice());
             found.notes().forEach(notes);
             var keyOptions = new ArrayList<>(givenKeyOptions);
             if (found.backup().isEncrypted() && access.readAgeIdentities().equals(AgeDecryptionKeys.NONE)) {
                 keyOptions.addAll(List.of("--identity", "KEY_FILE"));
             }
-            var log = StoredLog.read(store, access.readAllowedSigners(), Instant.now());
-            log.checkNewestPieces(store, StoredLog.CHECKED_BYTES);
-            var all = new ArrayList<>(
-                    List.of(of(location.store(), found.backup(), keyOptions).withLog(log, found.backup())));
+            var log = source.readLog(source.readClusterOf(found.backup()));
+            log.checkNewestPieces(source.store(), StoredLog.CHECKED_BYTES);
+            var all = new ArrayList<>(List.of(found.backup()));
             for (var name : found.uncontinued()) {
-                var selector = new BackupLocation.BackupSelector.BackupNameSelector(name, BackupTarget.SNAPSHOT);
-                var earlier = BackupFinder.findBackup(store, selector, access.readAllowedSigners(), Instant.now());
-                all.add(of(location.store(), earlier.backup(), keyOptions).withLog(log, earlier.backup()));
+                // A name also finds the earlier versions of objects that were overwritten.
+                all.add(finder.find(new BackupLocation.BackupSelector.BackupNameSelector(name, BackupTarget.SNAPSHOT))
+                        .backup());
             }
-            return all;
+            return all.stream()
+                    .map(backup -> of(location.store(), backup, keyOptions, log))
+                    .toList();
         }
     }
 
@@ -117,7 +119,15 @@ public record LatestBackup(
      *
      * @param store the URL or the absolute path of the store in which the backup was found
      */
-    public static LatestBackup of(String store, Backup backup, List<String> keyOptions) {
+    private static LatestBackup of(String store, Backup backup, List<String> keyOptions, StoredLog log) {
+        var points = log.points();
+        var periods = new ShippedPeriods(
+                points.listPeriods().stream()
+                        .map(RecoverablePoints.Period::window)
+                        .toList(),
+                points.findPeriod(backup).map(RecoverablePoints.Period::window),
+                log.listWarnings(),
+                points.findEndOfHistory(backup));
         var snapshot = backup.findSnapshotContent();
         return new LatestBackup(
                 backup.formatLocationIn(store),
@@ -129,26 +139,11 @@ public record LatestBackup(
                         .flatMap(member -> member.peerUrls().stream())
                         .toList(),
                 keyOptions,
-                Optional.empty());
-    }
-
-    private LatestBackup withLog(StoredLog log, Backup backup) {
-        var periods = new ShippedPeriods(
-                log.listPeriods().stream().map(StoredLog.Period::window).toList(),
-                log.findPeriod(backup).map(StoredLog.Period::window),
-                log.listWarnings(),
-                log.findEndOfHistory(backup));
-        return log.isEmpty()
-                ? this
-                : new LatestBackup(location, taken, data, cluster, peerUrls, keyOptions, Optional.of(periods));
+                Optional.of(periods).filter(_ -> points.hasLog()));
     }
 
     public RecoverySource toSource() {
         return new RecoverySource.Snapshot(data, Optional.of(taken));
-    }
-
-    public LatestBackup withCluster(Optional<DataFingerprint> observed) {
-        return new LatestBackup(location, taken, data, observed, peerUrls, keyOptions, shipped);
     }
 
     public boolean isMissingFromCluster() {
@@ -171,20 +166,15 @@ public record LatestBackup(
                         .isPresent();
     }
 
-    private LatestBackup compareLog(Lineage lineage, Predicate<EndOfLog> isReplaced) {
+    /** Adds the evidence from the running cluster, and whether that cluster has replaced the last shipped entry. */
+    public LatestBackup compare(Optional<DataFingerprint> observed, Lineage lineage, Predicate<EndOfLog> isReplaced) {
         var end = findLoggedWrites()
                 .flatMap(_ -> shipped)
                 .flatMap(ShippedPeriods::end)
-                .filter(last -> !lineage.isReplaced(last.clusterId()))
+                .filter(last -> !lineage.isReplaced(last.clusterId().toString()))
                 .map(last -> last.lost() || isReplaced.test(last) ? last.asLost() : last);
-        return new LatestBackup(
-                location,
-                taken,
-                data,
-                cluster,
-                peerUrls,
-                keyOptions,
-                shipped.map(log -> new ShippedPeriods(log.windows(), log.continuation(), log.warnings(), end)));
+        var periods = shipped.map(log -> new ShippedPeriods(log.windows(), log.continuation(), log.warnings(), end));
+        return new LatestBackup(location, taken, data, observed, peerUrls, keyOptions, periods);
     }
 
     /** Returns whether the cluster is behind the backup or has other writes, rather than being incomparable. */
@@ -205,8 +195,7 @@ public record LatestBackup(
             List<LatestBackup> candidates, RunningClusterReader reader, Predicate<EndOfLog> isReplaced) {
         var lineage = reader.facts().findCurrent().lineage();
         var backups = candidates.stream()
-                .map(backup -> backup.withCluster(reader.readFingerprint(backup.data)))
-                .map(backup -> backup.compareLog(lineage, isReplaced))
+                .map(backup -> backup.compare(reader.readFingerprint(backup.data), lineage, isReplaced))
                 .toList();
         return backups.stream()
                 .filter(backup -> backup.isMissingFromCluster()

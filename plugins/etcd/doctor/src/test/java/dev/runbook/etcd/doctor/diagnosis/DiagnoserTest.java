@@ -15,6 +15,7 @@ import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
 import dev.runbook.etcd.cluster.facts.StartupPrerequisite;
 import dev.runbook.etcd.cluster.health.HealthIndicator;
 import dev.runbook.etcd.cluster.model.StartupRequirement;
+import dev.runbook.etcd.core.identity.ClusterId;
 import dev.runbook.etcd.doctor.diagnosis.Diagnosis.ClusterStatus;
 import dev.runbook.etcd.doctor.evidence.ArchiveEvidence;
 import dev.runbook.etcd.doctor.evidence.ComponentLog;
@@ -22,8 +23,8 @@ import dev.runbook.etcd.doctor.evidence.HostEvidence;
 import dev.runbook.etcd.doctor.evidence.ServiceObservation.MemberFileFault;
 import dev.runbook.etcd.history.archive.ArchiveLoss;
 import dev.runbook.etcd.history.archive.ArchiverStatus;
-import dev.runbook.etcd.history.archive.RecoverableWindow;
-import dev.runbook.etcd.history.archive.Timeline;
+import dev.runbook.etcd.history.select.RecoverableWindow;
+import dev.runbook.etcd.history.select.Timeline;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -1041,7 +1042,7 @@ class DiagnoserTest {
                 90,
                 Instant.parse("2026-03-01T00:00:00Z"),
                 Instant.parse("2026-03-08T00:00:00Z"),
-                "c1",
+                ClusterId.parse("c1"),
                 Timeline.Standing.CURRENT);
         var archivers = List.of(
                 createArchiver("cp1", Duration.ofMinutes(1), Optional.empty()),
@@ -1134,13 +1135,18 @@ class DiagnoserTest {
         var restored = Instant.parse("2026-03-05T00:00:00Z");
         var windows = List.of(
                 new RecoverableWindow(
-                        10, 900, restored.minusSeconds(9000), restored, "c1", Timeline.Standing.UNDECIDED),
+                        10,
+                        900,
+                        restored.minusSeconds(9000),
+                        restored,
+                        ClusterId.parse("c1"),
+                        Timeline.Standing.UNDECIDED),
                 new RecoverableWindow(
                         20,
                         70,
                         restored.plusSeconds(60),
                         restored.plusSeconds(9000),
-                        "c1",
+                        ClusterId.parse("c1"),
                         Timeline.Standing.UNDECIDED));
         var cluster = stacked().withArchive(new ArchiveEvidence(List.of(), windows, List.of()));
         for (var host : List.of("cp1", "cp2", "cp3")) {

@@ -28,11 +28,13 @@ import dev.runbook.etcd.cluster.facts.SampleFacts;
 import dev.runbook.etcd.cluster.health.HealthIndicator;
 import dev.runbook.etcd.cluster.health.MemberHealth;
 import dev.runbook.etcd.cluster.lineage.ClusterRecord;
+import dev.runbook.etcd.cluster.lineage.Lineage;
 import dev.runbook.etcd.cluster.model.MemberDataFiles;
-import dev.runbook.etcd.cluster.snapshot.BackupResolver;
+import dev.runbook.etcd.cluster.wal.EndOfLog;
 import dev.runbook.etcd.cluster.wal.WalReach;
 import dev.runbook.etcd.core.copies.DataFingerprint;
 import dev.runbook.etcd.core.copies.SampledWrite;
+import dev.runbook.etcd.core.identity.ClusterId;
 import dev.runbook.etcd.doctor.evidence.ArchiveEvidence;
 import dev.runbook.etcd.doctor.evidence.ComponentLog;
 import dev.runbook.etcd.doctor.evidence.Evidence;
@@ -42,8 +44,8 @@ import dev.runbook.etcd.doctor.evidence.LiveDataEstimate;
 import dev.runbook.etcd.doctor.evidence.MemberStorage;
 import dev.runbook.etcd.doctor.evidence.ServiceEvidence;
 import dev.runbook.etcd.doctor.evidence.ServiceObservation;
-import dev.runbook.etcd.history.archive.RecoverableWindow;
-import dev.runbook.etcd.history.archive.Timeline;
+import dev.runbook.etcd.history.select.RecoverableWindow;
+import dev.runbook.etcd.history.select.Timeline;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -164,10 +166,13 @@ final class SampleCluster {
                 failures,
                 liveData,
                 measurements,
-                backup.map(found -> found.withCluster(facts.memberStatuses()
-                        .filter(status -> status.leaderId().isPresent())
-                        .findFirst()
-                        .map(status -> DataFingerprint.ofRevision("c1", status.revision())))),
+                backup.map(found -> found.compare(
+                        facts.memberStatuses()
+                                .filter(status -> status.leaderId().isPresent())
+                                .findFirst()
+                                .map(status -> DataFingerprint.ofRevision("c1", status.revision())),
+                        new Lineage(List.of()),
+                        _ -> false)),
                 new ServiceEvidence(observations),
                 new MemberComparison(hashes, hashFailures),
                 archive);
@@ -539,8 +544,8 @@ final class SampleCluster {
 
     SampleCluster addBackupWithLog(long revision, long loggedRevision, boolean diverged) {
         var window = new RecoverableWindow(
-                revision, loggedRevision, Instant.EPOCH, Instant.EPOCH, "c1", Timeline.Standing.OTHER);
-        var end = new BackupResolver.EndOfLog("c1", loggedRevision, 1, loggedRevision, Instant.EPOCH, diverged);
+                revision, loggedRevision, Instant.EPOCH, Instant.EPOCH, ClusterId.parse("c1"), Timeline.Standing.OTHER);
+        var end = new EndOfLog(ClusterId.parse("c1"), loggedRevision, 1, loggedRevision, Instant.EPOCH, diverged);
         return addBackup(
                 revision,
                 Optional.of(new LatestBackup.ShippedPeriods(

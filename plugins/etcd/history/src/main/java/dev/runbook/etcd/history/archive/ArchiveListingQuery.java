@@ -7,7 +7,7 @@ import dev.runbook.api.action.SimulatedHost;
 import dev.runbook.api.model.HostQueryResult;
 import java.util.List;
 
-/** Lists the archive on one host, as text for {@link HostArchive#parse}. The text is empty if there is no archive. */
+/** Lists the archive on one host, as text for {@link ArchiveListing}. The text is empty if there is no archive. */
 record ArchiveListingQuery(String directory) implements PluginQuery {
     private static final ShellScript SCRIPT = ShellScript.of(ArchiveListingQuery.class, "archive.sh");
 

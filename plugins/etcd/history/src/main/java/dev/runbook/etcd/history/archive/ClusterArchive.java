@@ -1,6 +1,5 @@
 package dev.runbook.etcd.history.archive;
 
-import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.engine.crypto.AgeDecryptionKeys;
@@ -8,13 +7,17 @@ import dev.runbook.engine.crypto.DecodingStreams;
 import dev.runbook.engine.runtime.facts.CachingHostQueryClient;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
-import dev.runbook.engine.transport.shell.NodeFileReader;
-import dev.runbook.engine.transport.shell.RemoteShellNode;
-import dev.runbook.engine.transport.shell.wire.ShellDisconnectedException;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.lineage.CurrentCluster;
+import dev.runbook.etcd.cluster.wal.SegmentDownload;
+import dev.runbook.etcd.core.history.LogOrigin;
+import dev.runbook.etcd.core.wal.WriteAheadLog;
+import dev.runbook.etcd.history.select.ArchivedFile;
+import dev.runbook.etcd.history.select.ArchivedLog;
+import dev.runbook.etcd.history.select.Timeline;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -33,6 +36,7 @@ public final class ClusterArchive {
     private final List<ArchiverStatus> archivers = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
     private final List<Timeline> timelines;
+    private final Map<ArchivedFile.Segment, WriteAheadLog.Segment> downloaded = new HashMap<>();
 
     /** Lists the archives in the given directories, by host. */
     public ClusterArchive(NodeSet fleet, Map<String, String> directories, CurrentCluster members) {
@@ -45,9 +49,9 @@ public final class ClusterArchive {
             if (result instanceof HostQueryResult.QueryFailure(var reason)) {
                 failures.add("the archive on " + location.getKey() + " cannot be listed: " + reason);
             } else if (result instanceof HostQueryResult.TextResult(var text) && !text.isBlank()) {
-                var archive = HostArchive.parse(location.getKey(), location.getValue(), text);
-                archivers.add(archive.status());
-                logs.addAll(archive.logs());
+                var archive = new ArchiveListing(location.getKey(), location.getValue(), text);
+                archivers.add(archive.parseStatus());
+                logs.addAll(archive.parseLogs());
             }
         });
         timelines = Timeline.group(logs, members);
@@ -91,35 +95,37 @@ public final class ClusterArchive {
         return timelines;
     }
 
-    /** Returns the size of a file on its host, in bytes. */
-    public long readSize(ArchivedFile file) throws IOException {
-        try {
-            if (new CachingHostQueryClient(fleet.node(file.host()))
-                            .queryUncached(new HostQuery.FileStatQuery(file.path()))
-                    instanceof HostQueryResult.PathInfo info) {
-                return info.size();
-            }
-        } catch (NodeUnreachableException e) {
-            throw new IOException(e.getMessage(), e);
+    public static LogOrigin locate(String host) {
+        return new LogOrigin.OnHost(LogOrigin.Kind.ARCHIVE, host, DIRECTORY);
+    }
+
+    /** Downloads a segment at most once, and leaves no copy of it. */
+    public WriteAheadLog.Segment download(ArchivedFile.Segment segment) throws IOException {
+        var known = downloaded.get(segment);
+        if (known == null) {
+            known = new WriteAheadLog.Segment(segment.name(), read(segment));
+            downloaded.put(segment, known);
         }
-        throw new IOException(file.describe() + " is unreadable or was just removed");
+        return known;
+    }
+
+    private MemorySegment read(ArchivedFile.Segment segment) throws IOException {
+        if (segment.path().endsWith(".wal")) {
+            return new SegmentDownload(fleet.node(segment.host()), segment.path()).read();
+        }
+        try (var source = open(segment)) {
+            return SegmentDownload.read(source);
+        }
     }
 
     /** Streams the decompressed content of a file. Reading fails if a compressed file is truncated or corrupt. */
     public InputStream open(ArchivedFile file) throws IOException {
-        if (!(fleet.node(file.host()) instanceof RemoteShellNode node)) {
-            throw new IOException("a simulated host has no archive");
-        }
+        var stored = SegmentDownload.open(fleet.node(file.host()), file.path(), 0);
         try {
-            var stored = NodeFileReader.open(node, file.path());
-            try {
-                return DecodingStreams.openEncodedOrPlain(file.describe(), stored, AgeDecryptionKeys.NONE);
-            } catch (IOException e) {
-                stored.close();
-                throw e;
-            }
-        } catch (NodeUnreachableException | ShellDisconnectedException e) {
-            throw new IOException(e.getMessage(), e);
+            return DecodingStreams.openEncodedOrPlain(file.describe(), stored, AgeDecryptionKeys.NONE);
+        } catch (IOException e) {
+            stored.close();
+            throw e;
         }
     }
 }

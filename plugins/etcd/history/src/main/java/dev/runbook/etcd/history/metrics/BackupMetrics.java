@@ -3,7 +3,8 @@ package dev.runbook.etcd.history.metrics;
 import dev.runbook.etcd.backup.BackupCheckResult;
 import dev.runbook.etcd.backup.BackupCheckResult.CheckLevel;
 import dev.runbook.etcd.backup.BackupCheckResult.TrialResult;
-import dev.runbook.etcd.history.metrics.ClusterBackupStatus.LatestBackup;
+import dev.runbook.etcd.backup.catalog.Backup;
+import dev.runbook.etcd.history.select.RecoverablePoints;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -21,11 +22,11 @@ import java.util.function.Function;
 public final class BackupMetrics {
     private static final String PREFIX = "runbook_backup_";
 
-    private final List<ClusterBackupStatus> clusters;
+    private final List<RecoverablePoints> clusters;
     private final StringBuilder text = new StringBuilder();
     private String currentMetric = "";
 
-    private BackupMetrics(List<ClusterBackupStatus> clusters) {
+    private BackupMetrics(List<RecoverablePoints> clusters) {
         this.clusters = clusters;
     }
 
@@ -37,7 +38,7 @@ public final class BackupMetrics {
      * Renders the complete metrics file. Metrics without a value are omitted. An event that has never happened has the
      * timestamp 0, so that every age-based alert fires.
      */
-    public static String render(List<ClusterBackupStatus> clusters) {
+    public static String render(List<RecoverablePoints> clusters) {
         return new BackupMetrics(clusters).render();
     }
 
@@ -45,82 +46,90 @@ public final class BackupMetrics {
         addGauge(
                 "latest_timestamp_seconds",
                 "Unix timestamp of the newest complete backup, or 0 if there is none.",
-                cluster ->
-                        toTimestamp(cluster.latest().map(latest -> latest.name().taken())));
+                points -> toTimestamp(
+                        findLatest(points).map(latest -> latest.name().taken())));
         addGauge(
                 "latest_revision",
                 "The etcd revision of the newest complete backup.",
-                cluster -> cluster.latest().map(latest -> latest.name().revision()));
+                points -> findLatest(points).map(Backup::revision));
         addGauge(
                 "latest_size_bytes",
                 "Stored size of the newest complete backup in bytes.",
-                cluster -> cluster.latest().map(LatestBackup::size));
+                points -> findLatest(points).map(Backup::size));
         addGauge(
                 "recoverable_timestamp_seconds",
                 "Unix timestamp up to which the newest backup and the shipped log can restore every write.",
-                cluster -> cluster.newestPoint().map(Instant::getEpochSecond));
+                points -> Optional.of(points.findNewestPoint().getEpochSecond()).filter(_ -> points.hasLog()));
         addGauge(
                 "future_dated",
                 "Number of backups with a timestamp in the future. All other metrics ignore these backups.",
-                cluster -> Optional.of(cluster.futureDatedCount()));
+                points -> Optional.of(points.cluster().listFutureDated().size()));
         addGauge(
                 "data_lost",
                 "Whether the newest backup lacks writes of an earlier backup, and the operator has not decided yet.",
-                cluster -> Optional.of(cluster.hasLostData() ? 1 : 0));
+                points -> Optional.of(points.cluster().findOpenLoss("").isPresent() ? 1 : 0));
         addGaugePerCheckLevel(
                 "check_passed",
                 "Whether the last backup check of the given kind passed.",
-                (cluster, kind) -> cluster.findLastCheck(kind).map(check -> check.passed() ? 1 : 0));
+                (points, kind) ->
+                        points.cluster().streamChecks(kind).findFirst().map(check -> check.passed() ? 1 : 0));
         addGaugePerCheckLevel(
                 "check_passed_timestamp_seconds",
                 "Unix timestamp of the last successful backup check of the given kind, or 0 if there is none.",
-                (cluster, kind) -> toTimestamp(cluster.findLastPassedCheck(kind).map(BackupCheckResult::at)));
+                (points, kind) ->
+                        toTimestamp(points.cluster().findLastPassedCheck(kind).map(BackupCheckResult::at)));
         addGauge(
                 "restoration_duration_seconds",
                 "Duration of the last successful restore drill in seconds, from the start of the download to the"
                         + " end of verification.",
-                cluster -> cluster.findLastPassedCheck(CheckLevel.DRILLED)
+                points -> points.cluster()
+                        .findLastPassedCheck(CheckLevel.DRILLED)
                         .flatMap(BackupCheckResult::recovery)
                         .map(BackupMetrics::toSeconds));
         addGauge(
                 "drill_api_server_tested",
                 "Whether a trial API server read the data in the last successful restore drill. With 0, only etcd was"
                         + " tested.",
-                cluster -> findTrialResult(cluster).map(result -> result == TrialResult.NOT_TESTED ? 0 : 1));
+                points -> findTrialResult(points).map(result -> result == TrialResult.NOT_TESTED ? 0 : 1));
         addGauge(
                 "drill_api_server_passed",
                 "Whether the trial API server of the last successful restore drill could read all objects.",
-                cluster -> findTrialResult(cluster)
+                points -> findTrialResult(points)
                         .filter(result -> result != TrialResult.NOT_TESTED)
                         .map(result -> result == TrialResult.PASSED ? 1 : 0));
         return text.toString();
     }
 
-    private static Optional<TrialResult> findTrialResult(ClusterBackupStatus cluster) {
-        return cluster.findLastPassedCheck(CheckLevel.DRILLED)
+    private static Optional<Backup> findLatest(RecoverablePoints points) {
+        return points.cluster().findNewestComplete();
+    }
+
+    private static Optional<TrialResult> findTrialResult(RecoverablePoints points) {
+        return points.cluster()
+                .findLastPassedCheck(CheckLevel.DRILLED)
                 .map(check -> check.trial().orElse(TrialResult.NOT_TESTED));
     }
 
-    private void addGauge(String name, String help, Function<ClusterBackupStatus, Optional<?>> value) {
-        clusters.forEach(cluster -> value.apply(cluster).ifPresent(found -> addSample(name, help, cluster, "", found)));
+    private void addGauge(String name, String help, Function<RecoverablePoints, Optional<?>> value) {
+        clusters.forEach(points -> value.apply(points).ifPresent(found -> addSample(name, help, points, "", found)));
     }
 
     private void addGaugePerCheckLevel(
-            String name, String help, BiFunction<ClusterBackupStatus, CheckLevel, Optional<?>> value) {
-        for (var cluster : clusters) {
+            String name, String help, BiFunction<RecoverablePoints, CheckLevel, Optional<?>> value) {
+        for (var points : clusters) {
             for (var kind : CheckLevel.values()) {
                 var label = ",kind=\"" + kind.name().toLowerCase(Locale.ROOT) + "\"";
-                value.apply(cluster, kind).ifPresent(found -> addSample(name, help, cluster, label, found));
+                value.apply(points, kind).ifPresent(found -> addSample(name, help, points, label, found));
             }
         }
     }
 
-    private void addSample(String name, String help, ClusterBackupStatus cluster, String otherLabels, Object value) {
+    private void addSample(String name, String help, RecoverablePoints points, String otherLabels, Object value) {
         if (!name.equals(currentMetric)) {
             currentMetric = name;
             text.append("# HELP %1$s %2$s%n# TYPE %1$s gauge%n".formatted(PREFIX + name, help));
         }
-        var labels = "cluster=\"" + escapeLabelValue(cluster.cluster()) + "\"" + otherLabels;
+        var labels = "cluster=\"" + escapeLabelValue(points.cluster().name()) + "\"" + otherLabels;
         text.append(PREFIX + name + "{" + labels + "} " + value + "\n");
     }
 

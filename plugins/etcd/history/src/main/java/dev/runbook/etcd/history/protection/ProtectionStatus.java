@@ -1,71 +1,47 @@
 package dev.runbook.etcd.history.protection;
 
-import dev.runbook.engine.crypto.AllowedSigners;
 import dev.runbook.engine.formats.text.EnumNames;
 import dev.runbook.etcd.backup.BackupName;
 import dev.runbook.etcd.backup.catalog.BackupException;
-import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.history.metrics.BackupMetrics;
-import dev.runbook.etcd.history.metrics.ClusterBackupStatus;
+import dev.runbook.etcd.history.select.ClusterBackups;
+import dev.runbook.etcd.history.select.RecoverablePoints;
 import dev.runbook.etcd.history.store.BackupAccess;
-import dev.runbook.etcd.history.store.BackupCatalog;
-import dev.runbook.etcd.history.store.ClusterBackupCatalog;
-import dev.runbook.etcd.history.store.StoredLog;
+import dev.runbook.etcd.history.store.StoreSource;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 
-/** One reading of a cluster's backups, with the verdict and the figures that the metrics report. */
-public record ProtectionStatus(ClusterBackupCatalog catalog, ProtectionVerdict verdict, ClusterBackupStatus figures) {
+/** One reading of a cluster's backups, with the verdict. */
+public record ProtectionStatus(RecoverablePoints points, ProtectionVerdict verdict) {
     /**
      * Reads the log of a cluster, and judges it.
      *
      * @param checkedBytes how much of the newest pieces to read back
      */
     public static ProtectionStatus read(
-            BackupStore store,
-            ClusterBackupCatalog cluster,
-            Optional<AllowedSigners> signers,
-            ProtectionSettings settings,
-            long checkedBytes,
-            Instant now)
+            StoreSource source, ClusterBackups cluster, ProtectionSettings settings, long checkedBytes)
             throws IOException {
-        var log = StoredLog.read(store, cluster, signers, now);
-        log.checkNewestPieces(store, checkedBytes);
-        var summary = StoreSummary.of(cluster, log, store.urlWithOptions(), now);
-        var latest = cluster.streamReliableBackups()
-                .filter(backup -> backup.findProblem().isEmpty())
-                .findFirst();
-        return new ProtectionStatus(
-                cluster,
-                ProtectionVerdict.decide(summary, settings, now),
-                new ClusterBackupStatus(
-                        cluster.name(),
-                        latest.map(backup -> new ClusterBackupStatus.LatestBackup(
-                                backup.name().withRevision(backup.revision()), backup.size())),
-                        summary.checks(),
-                        cluster.listFutureDatedBackups().size(),
-                        log.isEmpty() ? Optional.empty() : Optional.of(log.findNewestPoint()),
-                        summary.loss().isPresent()));
+        var points = source.readLog(cluster).checkNewestPieces(source.store(), checkedBytes);
+        var summary = StoreSummary.of(points, source.store().urlWithOptions(), source.now());
+        return new ProtectionStatus(points, ProtectionVerdict.decide(summary, settings, source.now()));
     }
 
     /** Reads the directory of one cluster, which may have no backup yet. Reads back only the last few pieces of the log. */
     public static ProtectionStatus read(BackupAccess access, String url, ProtectionSettings settings, Instant now)
             throws IOException {
-        try (var store = access.openStore(url)) {
-            var signers = access.readAllowedSigners();
-            return read(store, readCluster(store, signers, now), signers, settings, 256 << 10, now);
+        try (var source = access.openSource(url, now)) {
+            return read(source, readCluster(source), settings, 256 << 10);
         }
     }
 
     /** Returns the backups in the directory of one cluster, which need not exist. */
-    public static ClusterBackupCatalog readCluster(BackupStore store, Optional<AllowedSigners> signers, Instant now)
-            throws IOException {
-        List<ClusterBackupCatalog> clusters;
+    public static ClusterBackups readCluster(StoreSource source) throws IOException {
+        var store = source.store();
+        List<ClusterBackups> clusters;
         try {
-            clusters = BackupCatalog.read(store, signers, now).clusters();
+            clusters = source.readCatalog().clusters();
         } catch (BackupStoreException e) {
             if (e.kind() != BackupStoreException.FailureKind.MISSING
                     || store.url().startsWith("s3://")) {
@@ -78,14 +54,14 @@ public record ProtectionStatus(ClusterBackupCatalog catalog, ProtectionVerdict v
                     store.url() + " has the backups of several clusters", "name the directory of one cluster");
         }
         return clusters.isEmpty()
-                ? new ClusterBackupCatalog(BackupName.parseClusterName(store.url()), List.of(), List.of())
+                ? ClusterBackups.of(BackupName.parseClusterName(store.url()), List.of())
                 : clusters.getFirst();
     }
 
     /** Renders the file for the textfile collector of Prometheus. */
     public static String renderMetrics(List<ProtectionStatus> statuses, Instant now) {
         var text = new StringBuilder(BackupMetrics.render(
-                statuses.stream().map(ProtectionStatus::figures).toList()));
+                statuses.stream().map(ProtectionStatus::points).toList()));
         text.append("""
                 # HELP runbook_backup_protected Whether the cluster is protected. Otherwise, the label `cause` says why not.
                 # TYPE runbook_backup_protected gauge
@@ -105,6 +81,6 @@ public record ProtectionStatus(ClusterBackupCatalog catalog, ProtectionVerdict v
     }
 
     private String formatLabel() {
-        return BackupMetrics.escapeLabelValue(catalog.name());
+        return BackupMetrics.escapeLabelValue(points.cluster().name());
     }
 }

@@ -7,9 +7,8 @@ import dev.runbook.etcd.backup.BackupSide;
 import dev.runbook.etcd.backup.LossReport;
 import dev.runbook.etcd.backup.catalog.Backup;
 import dev.runbook.etcd.backup.catalog.BackupPart;
-import dev.runbook.etcd.history.archive.RecoverableWindow;
-import dev.runbook.etcd.history.store.ClusterBackupCatalog;
-import dev.runbook.etcd.history.store.StoredLog;
+import dev.runbook.etcd.history.select.RecoverablePoints;
+import dev.runbook.etcd.history.select.RecoverableWindow;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -40,13 +39,14 @@ public record StoreSummary(
         Optional<String> doubt,
         List<BackupCheckResult> checks) {
 
-    static StoreSummary of(ClusterBackupCatalog cluster, StoredLog log, String url, Instant now) {
+    static StoreSummary of(RecoverablePoints points, String url, Instant now) {
+        var cluster = points.cluster();
         var backups = new ArrayList<>(cluster.backups());
         backups.removeIf(backup -> backup.futureDated() || isBeingWritten(backup, now));
         var newest = backups.stream().findFirst();
-        var base = cluster.streamReliableBackups().filter(backups::contains).findFirst();
-        var period = base.flatMap(log::findPeriod)
-                .map(own -> log.listPeriods().stream()
+        var base = cluster.streamReliable().filter(backups::contains).findFirst();
+        var period = base.flatMap(points::findPeriod)
+                .map(own -> points.listPeriods().stream()
                         .filter(longer -> longer.lastIndex() == own.lastIndex()
                                 && longer.window()
                                         .clusterId()
@@ -57,7 +57,7 @@ public record StoreSummary(
                         .window());
         var doubt = newest.flatMap(Backup::readFailure)
                 .map(Throwable::getMessage)
-                .or(() -> newest.filter(backup -> !log.sides().isCurrent(backup))
+                .or(() -> newest.filter(backup -> !cluster.sides().isCurrent(backup))
                         .flatMap(Backup::findSnapshotContent)
                         .flatMap(BackupManifest.Snapshot::side)
                         .filter(side -> side.standing() == BackupSide.Standing.UNKNOWN)
@@ -67,11 +67,11 @@ public record StoreSummary(
                 newest,
                 base,
                 period,
-                log.findGap(),
-                log.findMissingKeys(),
-                cluster.findLossOfNewestBackup(url),
+                points.findGap(),
+                points.findMissingKeys(),
+                cluster.findOpenLoss(url),
                 doubt,
-                cluster.listCheckResults());
+                cluster.listChecks());
     }
 
     /** The manifest of the snapshot publishes a backup, and the host files follow it. */

@@ -23,6 +23,7 @@ import dev.runbook.etcd.cluster.lineage.CurrentCluster;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.cluster.model.KubeadmFiles;
 import dev.runbook.etcd.cluster.planning.MemberDiagnostics;
+import dev.runbook.etcd.core.identity.ClusterId;
 import dev.runbook.etcd.core.identity.Member;
 import dev.runbook.etcd.core.wal.WriteAheadLog;
 import dev.runbook.etcd.history.archive.ClusterArchive;
@@ -254,7 +255,7 @@ public final class InventoryCluster implements ShippedCluster {
     }
 
     @Override
-    public List<WriteAheadLog> readArchive(long clusterId, long index) {
+    public List<WriteAheadLog> readArchive(ClusterId clusterId, long index) {
         return new ArchiveReader(ClusterArchive.list(fleet, facts)).readCommittedEntries(clusterId, index);
     }
 }

@@ -3,11 +3,12 @@ package dev.runbook.etcd.history.shipping;
 import dev.runbook.etcd.core.copies.SampledWrite;
 import dev.runbook.etcd.core.wal.LogGapException;
 import dev.runbook.etcd.core.wal.RaftEntry;
-import dev.runbook.etcd.history.store.LogPiece;
-import dev.runbook.etcd.history.store.LogPiece.Position;
+import dev.runbook.etcd.history.select.LogPiece;
+import dev.runbook.etcd.history.select.LogPiece.Position;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import org.apache.commons.io.function.IORunnable;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,14 +92,8 @@ final class LogAppender implements AutoCloseable {
         }
     }
 
-    /** An upload that may run on another thread. */
-    @FunctionalInterface
-    interface Upload {
-        void run() throws IOException;
-    }
-
-    /** Returns the upload of one piece that replaces the small pieces since the last call. The caller must run it. */
-    Upload takeMergedPiece() {
+    /** Returns the upload of one piece that replaces the small pieces since the last call. The caller must run it, on any thread. */
+    IORunnable takeMergedPiece() {
         var writer = merged;
         var end = published;
         var writes = samples;

@@ -7,7 +7,7 @@ import dev.runbook.etcd.backup.StreamDigest;
 import dev.runbook.etcd.cluster.wal.UnlinkedFile;
 import dev.runbook.etcd.core.copies.SampledWrite;
 import dev.runbook.etcd.core.wal.RaftEntry;
-import dev.runbook.etcd.history.store.LogPiece;
+import dev.runbook.etcd.history.select.LogPiece;
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import org.apache.commons.io.output.CloseShieldOutputStream;
 
 /** Collects entries for one {@link LogPiece} in a temporary file, which has no name and is already encrypted. */
 final class LogPieceWriter implements AutoCloseable {
@@ -31,12 +32,7 @@ final class LogPieceWriter implements AutoCloseable {
         this.history = history;
         this.start = start;
         // The encoder closes its stream, but the file is still needed.
-        var content = new BufferedOutputStream(digest.wrapStream(file.output())) {
-            @Override
-            public void close() throws IOException {
-                flush();
-            }
-        };
+        var content = new BufferedOutputStream(CloseShieldOutputStream.wrap(digest.wrapStream(file.output())));
         entries = new DataOutputStream(EncodingStreams.open(content, AgeRecipients.of(target.recipients())));
     }
 

@@ -15,17 +15,18 @@ import dev.runbook.etcd.cluster.client.MemberUnreachableException;
 import dev.runbook.etcd.cluster.lineage.ClusterSide;
 import dev.runbook.etcd.cluster.lineage.CurrentCluster;
 import dev.runbook.etcd.core.history.LogClock;
+import dev.runbook.etcd.core.identity.ClusterId;
 import dev.runbook.etcd.core.wal.LogGapException;
+import dev.runbook.etcd.history.select.LogPiece;
+import dev.runbook.etcd.history.select.RecoverablePoints;
 import dev.runbook.etcd.history.shipping.ShippedCluster.Examination;
-import dev.runbook.etcd.history.store.ClusterBackupCatalog;
-import dev.runbook.etcd.history.store.LogPiece;
+import dev.runbook.etcd.history.store.StoreSource;
 import dev.runbook.etcd.history.store.StoredLog;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -33,6 +34,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.apache.commons.io.function.IORunnable;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -164,9 +166,9 @@ public final class LogShipper implements AutoCloseable {
         var log = readStore();
         var answer = addRecords(found.answer(), log);
         if (answer.current().isPresent()) {
-            requireNoSuccessor(log, answer.current().get().clusterId());
+            requireNoSuccessor(log, ClusterId.parse(answer.current().get().clusterId()));
         }
-        var last = log.findLastPiece().filter(piece -> piece.end().fingerprint() != 0);
+        var last = log.points().findLastPiece().filter(piece -> piece.end().fingerprint() != 0);
         var reason = "the store has no log";
         if (last.isPresent()) {
             var end = LogAppender.End.of(last.get());
@@ -174,7 +176,7 @@ public final class LogShipper implements AutoCloseable {
                 return resume(found, listSources(answer, end.history().clusterId()), end);
             } catch (LogGapException e) {
                 if (e instanceof LogGapException.DivergedException) {
-                    log.recordDivergence(target.store(), end.history());
+                    log.putMarker(target.store(), RecoverablePoints.nameDivergence(end.history()));
                 }
                 reason = "the shipped log cannot be continued (" + e.getMessage() + ")";
             }
@@ -185,21 +187,22 @@ public final class LogShipper implements AutoCloseable {
                     + ". Run " + SuggestedCommand.of("doctor").withInventory().inBackticks());
         }
         var base = takeBase(reason, found, log, side);
-        requireNoSuccessor(readStore(), side.clusterId());
+        requireNoSuccessor(readStore(), base.clusterId());
         var taken = base.name().taken();
         return openSession(
                 found,
-                listSources(answer, side.clusterId()),
+                listSources(answer, base.clusterId()),
                 new LogAppender.End(
-                        new LogPiece.History(taken, side.clusterId()),
-                        new LogPiece.Position(StoredLog.findIndex(base).orElseThrow(), 0),
+                        new LogPiece.History(taken, base.clusterId()),
+                        new LogPiece.Position(base.findIndex().orElseThrow(), 0),
                         base.revision(),
                         taken));
     }
 
     /** Takes the backup that begins a history. Its snapshot is enough, because the check of the store retries the host files. */
     private Backup takeBase(String reason, Examination found, StoredLog log, ClusterSide side) throws IOException {
-        var earlier = log.backups().stream().map(Backup::name).toList();
+        var earlier =
+                log.points().cluster().listDated().stream().map(Backup::name).toList();
         var previousAttempt = lastBackup;
         IOException failure = null;
         try {
@@ -210,7 +213,7 @@ public final class LogShipper implements AutoCloseable {
             }
             failure = e;
         }
-        var base = readStore().backups().stream()
+        var base = readStore().points().cluster().listDated().stream()
                 .filter(backup -> !earlier.contains(backup.name()) && isBackupOf(backup, side))
                 .findFirst();
         if (failure == null) {
@@ -221,7 +224,7 @@ public final class LogShipper implements AutoCloseable {
             return base.get();
         }
         // Until the store has a log, it has no metric either, so nobody would notice the retries.
-        throw log.isEmpty()
+        throw !log.points().hasLog()
                 ? new BackupException(
                         "cannot take the first backup: " + failure.getMessage(),
                         "fix the cause, and start this command again")
@@ -230,7 +233,7 @@ public final class LogShipper implements AutoCloseable {
 
     /** Two sides can have one cluster ID, and a backup saves both. */
     private static boolean isBackupOf(Backup backup, ClusterSide side) {
-        return StoredLog.findIndex(backup).isPresent()
+        return backup.findIndex().isPresent()
                 && backup.findSnapshotContent()
                         .filter(snapshot -> snapshot.clusterId().equals(side.clusterId()))
                         .flatMap(BackupManifest.Snapshot::side)
@@ -239,25 +242,26 @@ public final class LogShipper implements AutoCloseable {
     }
 
     private StoredLog readStore() throws IOException {
-        var log = StoredLog.read(target.store(), Optional.empty(), clock.instant());
-        target.requireSameProtection(log.backups());
+        var log = new StoreSource(target.store(), Optional.empty(), clock.instant()).readOwnLog();
+        target.requireSameProtection(log.points().cluster().listDated());
         return log;
     }
 
     /** The host with the record of a restore may be down, while the members that the restore has excluded are running. */
     private static CurrentCluster addRecords(CurrentCluster answer, StoredLog log) {
-        var records = answer.lineage().with(answer.selectRecords(log.sides().listLineages()));
+        var records = answer.lineage()
+                .with(answer.selectRecords(log.points().cluster().sides().listLineages()));
         return answer.lacksMember()
                 ? CurrentCluster.decide(answer.listMembers(), records.records(), Optional.empty())
                 : answer;
     }
 
     /** Returns the hosts to read from, followers first. While no side is known to be current, any may continue its log. */
-    private List<String> listSources(CurrentCluster answer, String clusterId) {
+    private List<String> listSources(CurrentCluster answer, ClusterId clusterId) {
         var followers = new ArrayList<String>();
         var others = new ArrayList<String>();
         for (var member : answer.listMembers()) {
-            if (member.clusterId().equals(clusterId)
+            if (ClusterId.parse(member.clusterId()).equals(clusterId)
                     && member.leaderId().isPresent()
                     && !answer.isObsolete(member.name())) {
                 boolean isLeader = member.leaderId().get().equals(member.memberId());
@@ -292,9 +296,9 @@ public final class LogShipper implements AutoCloseable {
     }
 
     private Optional<LogAppender.End> shipFromArchive(LogAppender.End end) throws IOException {
-        long clusterId = Long.parseUnsignedLong(end.history().clusterId(), 16);
+
         long first = end.position().index();
-        for (var log : cluster.readArchive(clusterId, first)) {
+        for (var log : cluster.readArchive(end.history().clusterId(), first)) {
             var entries = log.lastSpan();
             if (entries.firstIndex() > first
                     || entries.lastIndex() <= first
@@ -346,16 +350,12 @@ public final class LogShipper implements AutoCloseable {
     }
 
     /** Returns the open loss of the newest backup of a cluster. */
-    private Optional<LossReport> findLoss(StoredLog log, String clusterId) {
-        var catalog = new ClusterBackupCatalog("", log.backups(), List.of());
-        return log.backups().stream()
-                .filter(backup -> StoredLog.getClusterId(backup).equals(clusterId))
-                .findFirst()
-                .flatMap(backup -> catalog.describeLoss(backup, target.store().urlWithOptions()));
+    private Optional<LossReport> findLoss(StoredLog log, ClusterId clusterId) {
+        return log.points().cluster().findOpenLossOf(clusterId, target.store().urlWithOptions());
     }
 
     /** Throws for a replaced site, whose new history would interrupt the shipper of its successor. */
-    private void requireNoSuccessor(StoredLog log, String clusterId) throws DataLossException {
+    private void requireNoSuccessor(StoredLog log, ClusterId clusterId) throws DataLossException {
         var loss = findLoss(log, clusterId).filter(found -> found.successor().isPresent());
         if (loss.isPresent()) {
             throw new DataLossException(loss.get());
@@ -415,7 +415,7 @@ public final class LogShipper implements AutoCloseable {
         }
     }
 
-    private void runInBackground(LogAppender.Upload task) {
+    private void runInBackground(IORunnable task) {
         maintenance = maintenance.thenRunAsync(
                 () -> {
                     try {
@@ -442,7 +442,8 @@ public final class LogShipper implements AutoCloseable {
                 || findLoss(log, end.history().clusterId())
                         .flatMap(LossReport::successor)
                         .isPresent()
-                || log.findLastPiece()
+                || log.points()
+                        .findLastPiece()
                         .filter(last -> last.history().equals(end.history()))
                         .isEmpty()) {
             outdated = current;
@@ -450,7 +451,8 @@ public final class LogShipper implements AutoCloseable {
         }
         log.checkNewestPieces(target.store(), StoredLog.CHECKED_BYTES);
         log.describeFailures().forEach(failure -> note("warning: " + failure + "."));
-        var reason = findReasonForBackup(log, end);
+        var reason = log.points()
+                .findReasonForBackup(end.history().clusterId(), end.position().index());
         boolean lacksKey = lacksKey(log, found.keyChecksums());
         if (reason.isEmpty() && !lacksKey) {
             backupPause = Duration.ZERO;
@@ -464,41 +466,21 @@ public final class LogShipper implements AutoCloseable {
             outdated = current;
         } catch (IOException e) {
             // Shipping continues, so the pieces alone would keep the alert quiet.
-            if (lacksKey) {
-                log.recordMissingKeys(target.store(), clock.instant());
+            if (lacksKey && log.points().findMissingKeys().isEmpty()) {
+                log.putMarker(target.store(), RecoverablePoints.nameMissingKeys(clock.instant()));
             }
             throw e;
         }
     }
 
-    private Optional<String> findReasonForBackup(StoredLog log, LogAppender.End end) {
-        var base = log.findNewestBase().orElse(null);
-        if (base == null || !StoredLog.getClusterId(base).equals(end.history().clusterId()) || base.hasFailedCheck()) {
-            return Optional.of("the newest backup is not a usable backup of this cluster");
-        }
-        long reach = log.findPeriod(base)
-                .map(StoredLog.Period::lastIndex)
-                .orElse(StoredLog.findIndex(base).orElseThrow());
-        if (log.findGap().isPresent() || reach < end.position().index()) {
-            return log.findGap().or(() -> Optional.of("the newest pieces of the log are missing"));
-        }
-        return Optional.empty();
-    }
-
     private boolean lacksKey(StoredLog log, Set<String> keys) {
-        var stored = new HashSet<String>();
-        for (var backup : log.backups()) {
-            if (stored.isEmpty() && backup.findProblem().isEmpty()) {
-                for (var part : backup.hostFileParts()) {
-                    if (part.parsedManifest().orElseThrow().content() instanceof BackupManifest.Files files) {
-                        stored.addAll(files.files().values());
-                    }
-                }
-            }
-        }
+        var stored = log.points().cluster().findNewestKeys().stream()
+                .flatMap(backup -> backup.listHostFiles().stream())
+                .flatMap(files -> files.files().values().stream())
+                .toList();
         // A backup without encryption has no host files, and a backup lacks the file behind a link.
         return !target.recipients().isEmpty()
-                && (log.findMissingKeys().isPresent()
+                && (log.points().findMissingKeys().isPresent()
                         || (!stored.containsAll(keys) && (stored.isEmpty() || !backedUpKeys.containsAll(keys))));
     }
 

@@ -5,6 +5,7 @@ import dev.runbook.etcd.cluster.client.EtcdMemberClient;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
 import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
 import dev.runbook.etcd.cluster.wal.RemoteWalFollower;
+import dev.runbook.etcd.core.identity.ClusterId;
 import dev.runbook.etcd.core.wal.LogGapException;
 import java.io.IOException;
 import java.time.Clock;
@@ -32,7 +33,7 @@ final class MemberSession implements AutoCloseable {
         follower = new RemoteWalFollower(
                 member.node(),
                 member.walDirectory(),
-                Long.parseUnsignedLong(end.history().clusterId(), 16),
+                end.history().clusterId(),
                 end.position().index());
         client = EtcdMemberClient.open(member.node(), member.access());
     }
@@ -51,7 +52,7 @@ final class MemberSession implements AutoCloseable {
         awaitAcknowledgedWrites(/* mayRetry= */ true);
         var status = client.readStatus();
         var published = appender.published();
-        if (!status.clusterId().equals(published.history().clusterId())) {
+        if (!ClusterId.parse(status.clusterId()).equals(published.history().clusterId())) {
             throw new LogGapException("the member belongs to another cluster");
         }
         if (status.raftAppliedIndex() < published.position().index()) {

@@ -3,6 +3,7 @@ package dev.runbook.etcd.history.shipping;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.etcd.cluster.lineage.CurrentCluster;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
+import dev.runbook.etcd.core.identity.ClusterId;
 import dev.runbook.etcd.core.wal.WriteAheadLog;
 import java.io.IOException;
 import java.util.List;
@@ -36,5 +37,5 @@ public interface ShippedCluster {
     void backUp() throws IOException;
 
     /** Returns some committed entries from the hosts' archive, including the given one, for each history that has it. */
-    List<WriteAheadLog> readArchive(long clusterId, long index);
+    List<WriteAheadLog> readArchive(ClusterId clusterId, long index);
 }

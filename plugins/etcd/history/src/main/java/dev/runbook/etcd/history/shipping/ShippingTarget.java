@@ -7,7 +7,7 @@ import dev.runbook.etcd.backup.catalog.Backup;
 import dev.runbook.etcd.backup.catalog.BackupException;
 import dev.runbook.etcd.backup.catalog.BackupPart;
 import dev.runbook.etcd.backup.store.BackupStore;
-import dev.runbook.etcd.history.store.BackupSides;
+import dev.runbook.etcd.history.store.StoreSource;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Collections;
@@ -25,14 +25,10 @@ public record ShippingTarget(BackupStore store, List<String> recipients, Optiona
     List<BackupManifest.Files> listHostFiles(Instant now) throws IOException {
         var signers =
                 signer.isPresent() ? Optional.of(signer.get().toAllowedSigners()) : Optional.<AllowedSigners>empty();
-        return BackupSides.readBackups(store, signers, now).stream()
-                .filter(backup -> !backup.futureDated())
-                .flatMap(backup -> backup.hostFileParts().stream())
-                .flatMap(part -> part.parsedManifest().stream())
-                .map(BackupManifest::content)
-                .filter(BackupManifest.Files.class::isInstance)
-                .map(BackupManifest.Files.class::cast)
-                .toList();
+        return new StoreSource(store, signers, now)
+                .readOwnCluster().listDated().stream()
+                        .flatMap(backup -> backup.listHostFiles().stream())
+                        .toList();
     }
 
     /** Throws if the log would be protected less than the backups next to it, which are given newest first. */

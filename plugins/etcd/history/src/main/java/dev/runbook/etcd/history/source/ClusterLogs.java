@@ -3,20 +3,21 @@ package dev.runbook.etcd.history.source;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.engine.runtime.facts.CachingHostQueryClient;
 import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.etcd.backup.catalog.Backup;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.gather.DataCopyFinder;
 import dev.runbook.etcd.cluster.lineage.CurrentCluster;
-import dev.runbook.etcd.cluster.snapshot.BackupResolver;
 import dev.runbook.etcd.cluster.wal.RemoteWal;
 import dev.runbook.etcd.cluster.wal.WalReach;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
-import dev.runbook.etcd.core.history.MemberLog;
+import dev.runbook.etcd.core.history.LogOrigin;
+import dev.runbook.etcd.core.history.LogSource;
 import dev.runbook.etcd.core.history.ReplayWindow;
 import dev.runbook.etcd.core.history.ReplayWindowFinder;
-import dev.runbook.etcd.core.history.ShippedLog;
 import dev.runbook.etcd.core.history.UnreachablePointException;
+import dev.runbook.etcd.core.identity.ClusterId;
 import dev.runbook.etcd.core.snapshot.SnapshotFile.SnapshotContents;
 import dev.runbook.etcd.history.archive.ClusterArchive;
 import java.io.IOException;
@@ -34,7 +35,7 @@ public final class ClusterLogs {
     private final NodeSet fleet;
     private final ClusterFacts cluster;
     private final CurrentCluster answer;
-    private final Map<MemberLog, WalReach> logs = new LinkedHashMap<>();
+    private final Map<LogSource, WalReach> logs = new LinkedHashMap<>();
     private final List<String> failures = new ArrayList<>();
     private final ClusterArchive archive;
     private final ArchiveReader archiveReader;
@@ -101,13 +102,14 @@ public final class ClusterLogs {
             var revision = host.isLeader() && label.isEmpty()
                     ? OptionalLong.of(host.memberStatus().orElseThrow().revision())
                     : OptionalLong.empty();
+            var origin = new LogOrigin.OnHost(
+                    copy.isEmpty() ? LogOrigin.Kind.MEMBER : LogOrigin.Kind.RETAINED, host.host(), directory);
             logs.put(
-                    new MemberLog(
-                            host.host(),
-                            directory,
+                    new LogSource(
+                            origin,
                             label,
                             reach.get().memberId(),
-                            reach.get().clusterId(),
+                            new ClusterId(reach.get().clusterId()),
                             revision,
                             wal),
                     reach.get());
@@ -136,41 +138,33 @@ public final class ClusterLogs {
     }
 
     /** Returns whether the files of some log reach back to a backup. */
-    public boolean canReach(BackupResolver.StoredSnapshot backup) {
+    public boolean canReach(Backup backup) {
         return logs.values().stream()
-                .anyMatch(reach -> reach.isOfCluster(backup.clusterId()) && reach.reachesBackTo(backup.taken()));
-    }
-
-    public ReplayWindow findWindow(SnapshotContents snapshot)
-            throws UnreachablePointException, InvalidSnapshotException {
-        return findWindow(snapshot, Optional.empty());
+                .anyMatch(reach -> reach.clusterId() == backup.clusterId().value()
+                        && reach.reachesBackTo(backup.name().taken()));
     }
 
     /** Finds the log that continues a backup furthest, among those on the hosts and the one in the backup's store. */
-    public ReplayWindow findWindow(SnapshotContents snapshot, Optional<ShippedLog> shipped)
+    public ReplayWindow findWindow(SnapshotContents snapshot, Optional<LogSource> shipped)
             throws UnreachablePointException, InvalidSnapshotException {
         var inUse = new ArrayList<>(archiveReader.listLostLogs());
-        var copies = new ArrayList<MemberLog>();
+        var copies = new ArrayList<LogSource>();
         logs.keySet().forEach(log -> (log.copy().isEmpty() ? inUse : copies).add(archiveReader.extend(log)));
         if (shipped.isPresent()) {
             var store = shipped.get();
-            inUse.replaceAll(log -> prependShippedLog(store, log));
-            copies.replaceAll(log -> prependShippedLog(store, log));
-            var copy =
-                    Optional.of("shipped").filter(_ -> answer.isReplaced("", Long.toHexString(store.clusterId()), ""));
-            (copy.isEmpty() ? inUse : copies).add(store.toMemberLog(copy));
+            LogSource.Prefix prefix =
+                    (index, own) -> own.clusterId() == store.clusterId().value()
+                            ? store.reader().readFrom(index).continueWith(own)
+                            : Optional.empty();
+            inUse.replaceAll(log -> log.withPrefix(prefix));
+            copies.replaceAll(log -> log.withPrefix(prefix));
+            var copy = Optional.of("shipped")
+                    .filter(_ -> answer.isReplaced("", store.clusterId().toString(), ""));
+            (copy.isEmpty() ? inUse : copies)
+                    .add(LogSource.ofCommittedEntries(store.origin(), copy, store.clusterId(), store.reader()));
         }
         inUse.addAll(copies);
         return ReplayWindowFinder.find(snapshot, inUse, countMembers());
-    }
-
-    private static MemberLog prependShippedLog(ShippedLog shipped, MemberLog log) {
-        return log.withReader(index -> {
-            var own = log.reader().readFrom(index);
-            return own.lastSpan().firstIndex() > index + 1 && own.clusterId() == shipped.clusterId()
-                    ? shipped.readFrom(index).continueWith(own).orElse(own)
-                    : own;
-        });
     }
 
     /** Reconstructs the history of the running cluster from its database and the longest log. */

@@ -16,7 +16,8 @@ import dev.runbook.etcd.core.history.ChangeFile;
 import dev.runbook.etcd.core.history.ChangeHistory;
 import dev.runbook.etcd.core.history.InferredHistory;
 import dev.runbook.etcd.core.history.JoinedHistory;
-import dev.runbook.etcd.core.history.MemberLog;
+import dev.runbook.etcd.core.history.LogOrigin;
+import dev.runbook.etcd.core.history.LogSource;
 import dev.runbook.etcd.core.history.ReplayWindow;
 import dev.runbook.etcd.core.history.UnreachablePointException;
 import dev.runbook.etcd.core.identity.ClusterId;
@@ -53,7 +54,7 @@ final class LiveHistoryReader {
     private final Optional<HostFacts> source;
 
     private final Optional<MemberStatusResult.ReachableMemberStatus> status;
-    private final List<MemberLog> logs;
+    private final List<LogSource> logs;
 
     /**
      * Creates a reader that adds what it cannot read to {@code failures}.
@@ -63,7 +64,7 @@ final class LiveHistoryReader {
     LiveHistoryReader(
             NodeSet fleet,
             ClusterFacts cluster,
-            List<MemberLog> oldestFirst,
+            List<LogSource> oldestFirst,
             HistoryCache cache,
             List<String> failures) {
         this.fleet = fleet;
@@ -80,9 +81,7 @@ final class LiveHistoryReader {
         status = source.flatMap(HostFacts::memberStatus);
         logs = oldestFirst.stream()
                 .filter(log -> status.isEmpty()
-                        || new ClusterId(log.clusterId())
-                                .toString()
-                                .equals(status.get().clusterId()))
+                        || log.clusterId().equals(ClusterId.parse(status.get().clusterId())))
                 .toList();
     }
 
@@ -92,14 +91,14 @@ final class LiveHistoryReader {
                     && Files.exists(cache.directory().resolve(nameDatabase(log)))) {
                 var continued = continueCachedHistory(log);
                 if (continued.isPresent()) {
-                    return new LiveHistory(continued.get(), new ClusterId(log.clusterId()));
+                    return new LiveHistory(continued.get(), log.clusterId());
                 }
             }
         }
         return download();
     }
 
-    private Optional<ChangeHistory> continueCachedHistory(MemberLog member) throws IOException {
+    private Optional<ChangeHistory> continueCachedHistory(LogSource member) throws IOException {
         try {
             var database = scan(member, ChangeFile.map(cache.directory().resolve(nameDatabase(member))));
             long applied = database.summary().progress().consistentIndex();
@@ -124,7 +123,7 @@ final class LiveHistoryReader {
             return isCurrent(later) ? Optional.of(new JoinedHistory(earlier, later)) : Optional.empty();
         } catch (IOException | InvalidSnapshotException e) {
             failures.add("the cached history is not usable, and is downloaded again: " + e.getMessage());
-            cache.removeFiles(new ClusterId(member.clusterId()) + "-", Instant.MAX);
+            cache.removeFiles(member.clusterId() + "-", Instant.MAX);
             return Optional.empty();
         }
     }
@@ -134,14 +133,14 @@ final class LiveHistoryReader {
     }
 
     /** The log of a member that missed an election may end with entries that the new leader has replaced. */
-    private boolean followsLeader(MemberLog log) {
-        var own = Optional.ofNullable(cluster.hosts().get(log.host())).flatMap(HostFacts::memberStatus);
+    private boolean followsLeader(LogSource log) {
+        var own = Optional.ofNullable(cluster.hosts().get(locate(log).host())).flatMap(HostFacts::memberStatus);
         return own.isPresent()
                 && own.get().leaderId().isPresent()
                 && own.get().leaderId().equals(status.orElseThrow().leaderId());
     }
 
-    private record DownloadedLog(MemberLog member, WriteAheadLog log) {}
+    private record DownloadedLog(LogSource member, WriteAheadLog log) {}
 
     private LiveHistory download() throws UnreachablePointException, InvalidSnapshotException, IOException {
         for (var log : logs) {
@@ -164,7 +163,7 @@ final class LiveHistoryReader {
                 .orElse(Long.MAX_VALUE);
         var longest = downloadLongestLog(applied);
         var member = longest.member();
-        var clusterId = new ClusterId(member.clusterId());
+        var clusterId = member.clusterId();
         var inferred = new InferredHistory(longest.log().lastSpan(), database);
         // A damaged history is not reused, so that the next command looks for a better log and repeats the warning.
         if (database.isEmpty()
@@ -212,11 +211,13 @@ final class LiveHistoryReader {
                                 + " is full, set RUNBOOK_CACHE to another directory"));
     }
 
-    private RemoteWal open(MemberLog log) {
-        return new RemoteWal(
-                fleet.node(log.host()),
-                log.directory(),
-                name -> Optional.of(cache.directory().resolve(nameFile(log, name))));
+    private RemoteWal open(LogSource log) {
+        return new RemoteWal(fleet.node(locate(log).host()), locate(log).directory())
+                .keepCopies(name -> cache.directory().resolve(nameFile(log, name)));
+    }
+
+    private static LogOrigin.OnHost locate(LogSource member) {
+        return (LogOrigin.OnHost) member.origin();
     }
 
     static void streamDatabase(NodeSet fleet, HostFacts host, OutputStream target) throws IOException {
@@ -235,24 +236,24 @@ final class LiveHistoryReader {
         }
     }
 
-    private SnapshotContents scan(MemberLog log, MemorySegment database) throws InvalidSnapshotException {
+    private SnapshotContents scan(LogSource log, MemorySegment database) throws InvalidSnapshotException {
         return SnapshotFile.of(BboltFile.of(cache.directory().resolve(nameDatabase(log)), Arena.ofAuto(), database))
                 .readWithoutChecksum();
     }
 
-    private static String nameDatabase(MemberLog log) {
-        return new ClusterId(log.clusterId()) + "-database";
+    private static String nameDatabase(LogSource log) {
+        return log.clusterId() + "-database";
     }
 
-    private static String nameChanges(MemberLog log) {
+    private static String nameChanges(LogSource log) {
         return nameFile(log, "changes");
     }
 
-    private static String nameSegment(MemberLog log, WriteAheadLog.Segment segment) {
+    private static String nameSegment(LogSource log, WriteAheadLog.Segment segment) {
         return nameFile(log, segment.name());
     }
 
-    private static String nameFile(MemberLog log, String name) {
-        return new ClusterId(log.clusterId()) + "-" + new MemberId(log.memberId()) + "-" + name;
+    private static String nameFile(LogSource log, String name) {
+        return log.clusterId() + "-" + new MemberId(log.memberId()) + "-" + name;
     }
 }

@@ -1,19 +1,17 @@
 package dev.runbook.etcd.history.source;
 
-import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.engine.transport.NodeSet;
-import dev.runbook.engine.transport.shell.NodeFileReader;
-import dev.runbook.engine.transport.shell.RemoteShellNode;
-import dev.runbook.engine.transport.shell.wire.ShellDisconnectedException;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.wal.RemoteWal;
+import dev.runbook.etcd.cluster.wal.SegmentDownload;
 import dev.runbook.etcd.cluster.wal.UnlinkedFile;
 import dev.runbook.etcd.core.bbolt.BboltFile;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.history.ChangeHistory;
 import dev.runbook.etcd.core.history.InferredHistory;
+import dev.runbook.etcd.core.history.LogOrigin;
+import dev.runbook.etcd.core.history.LogSource;
 import dev.runbook.etcd.core.history.LoggedChange;
-import dev.runbook.etcd.core.history.MemberLog;
 import dev.runbook.etcd.core.history.ReplayWindow;
 import dev.runbook.etcd.core.snapshot.SnapshotFile;
 import dev.runbook.etcd.core.snapshot.SnapshotFile.SnapshotContents;
@@ -24,7 +22,6 @@ import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
@@ -52,14 +49,8 @@ public final class MemberHistory {
             throw new IOException("the log in " + member.walPath() + " "
                     + log.damage().map(damage -> "has " + damage).orElse("does not continue the database"));
         }
-        var source = new MemberLog(
-                host.host(),
-                member.walPath(),
-                Optional.empty(),
-                log.memberId(),
-                log.clusterId(),
-                OptionalLong.empty(),
-                wal);
+        var source = LogSource.of(
+                new LogOrigin.OnHost(LogOrigin.Kind.MEMBER, host.host(), member.walPath()), Optional.empty(), log);
         unapplied = ReplayWindow.ofCommittedEntries(database, source, entries, entries.lastIndex());
         applied = new InferredHistory(entries, Optional.of(database));
     }
@@ -68,15 +59,13 @@ public final class MemberHistory {
         try (var file = new UnlinkedFile()) {
             if (host.memberStatus().isPresent()) {
                 LiveHistoryReader.streamDatabase(fleet, host, file.output());
-            } else if (fleet.node(host.host()) instanceof RemoteShellNode node) {
-                try (var source =
-                        NodeFileReader.open(node, host.member().orElseThrow().databasePath())) {
+            } else {
+                var path = host.member().orElseThrow().databasePath();
+                try (var source = SegmentDownload.open(fleet.node(host.host()), path, 0)) {
                     source.transferTo(file.output());
                 }
             }
             return file.map();
-        } catch (NodeUnreachableException | ShellDisconnectedException e) {
-            throw new IOException(e.getMessage(), e);
         }
     }
 

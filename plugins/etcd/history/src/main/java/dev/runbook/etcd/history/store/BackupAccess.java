@@ -8,6 +8,8 @@ import dev.runbook.etcd.backup.catalog.BackupFetcher;
 import dev.runbook.etcd.backup.catalog.DownloadProgressReporter;
 import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.backup.store.BackupStoreException;
+import dev.runbook.etcd.history.select.BackupSides;
+import dev.runbook.etcd.history.select.SideEvidence;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -19,6 +21,12 @@ import java.util.function.Consumer;
 public interface BackupAccess extends SideEvidence {
     /** Opens the store at the given URL. The caller must close the store. */
     BackupStore openStore(String url) throws IOException;
+
+    /** Opens a store to read its backups. The caller must close the result. */
+    default StoreSource openSource(String url, Instant now) throws IOException {
+        var signers = readAllowedSigners();
+        return new StoreSource(openStore(url), signers, now);
+    }
 
     /** Returns the keys that may sign a backup, or empty if signatures are not checked. */
     Optional<AllowedSigners> readAllowedSigners() throws IOException;
@@ -39,11 +47,10 @@ public interface BackupAccess extends SideEvidence {
      */
     default BackupSides readSides(String url, Consumer<String> notes) {
         List<Backup> backups = List.of();
-        try (var store = openStore(url)) {
-            backups = BackupSides.readBackups(store, readAllowedSigners(), Instant.now());
+        try (var source = openSource(url, Instant.now())) {
+            backups = source.readOwnCluster().backups();
         } catch (IOException e) {
-            if (!(e instanceof BackupStoreException failure
-                    && failure.kind() == BackupStoreException.FailureKind.MISSING)) {
+            if (!BackupStoreException.hasKind(e, BackupStoreException.FailureKind.MISSING)) {
                 notes.accept("warning: cannot check the backups for a successor of this cluster: " + e.getMessage());
             }
         }

@@ -1,9 +1,6 @@
 package dev.runbook.etcd.history.store;
 
-import static java.util.stream.Collectors.groupingBy;
-import static java.util.stream.Collectors.toMap;
-
-import dev.runbook.engine.crypto.AllowedSigners;
+import dev.runbook.engine.crypto.BackupCryptoException;
 import dev.runbook.etcd.backup.BackupCheckResult;
 import dev.runbook.etcd.backup.BackupJsonCodec;
 import dev.runbook.etcd.backup.BackupManifest;
@@ -14,259 +11,168 @@ import dev.runbook.etcd.backup.catalog.BackupPart;
 import dev.runbook.etcd.backup.catalog.BackupPart.ManifestState;
 import dev.runbook.etcd.backup.catalog.BackupStoreObject;
 import dev.runbook.etcd.backup.catalog.BackupStoreObject.ObjectType;
-import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.backup.store.BackupStoreException.FailureKind;
 import dev.runbook.etcd.backup.store.StoredObject;
+import dev.runbook.etcd.history.select.ClusterBackups;
 import java.io.IOException;
-import java.time.Duration;
-import java.time.Instant;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/**
- * The backups in a store, grouped by cluster. Reading the catalog takes one listing, plus one read for each manifest
- * and check result.
- *
- * @param url the URL of the store
- * @param clusters the clusters, sorted by name
- * @param ignoredChecks the check results that are ignored because they are unreadable or dated in the future, each with
- *     the reason
- */
-public record BackupCatalog(String url, List<ClusterBackupCatalog> clusters, List<String> ignoredChecks) {
-    /** The allowed clock skew between machines. Five minutes is also the Kerberos default. */
-    private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(5);
+/** The backups in a listing, grouped by cluster. Reading them takes one request for each manifest and check result. */
+public final class BackupCatalog {
+    private final StoreSource source;
+    private final boolean checksDirectory;
+    private final Map<StoredObject, byte[]> contents = new ConcurrentHashMap<>();
+    private final Map<StoredObject, IOException> failures;
+    private final Map<String, ClusterBackups> clusters = new TreeMap<>();
+    private final List<String> ignoredChecks = new ArrayList<>();
 
     /**
-     * The maximum number of concurrent reads. Concurrency hides the latency of S3 (about 50 ms per request), and the
-     * limit avoids overloading other stores.
-     */
-    private static final int MAX_CONCURRENT_READS = 16;
-
-    public BackupCatalog {
-        clusters = List.copyOf(clusters);
-        ignoredChecks = List.copyOf(ignoredChecks);
-    }
-
-    /** A backup that is known only from the list of objects in the store. Its manifests have not been read yet. */
-    record BackupListEntry(String directory, BackupName name) {
-        /**
-         * Returns the directory that identifies the backup's cluster. The cluster name is appended unless the path
-         * already ends with it.
-         */
-        String cluster() {
-            var clusterName = name.cluster();
-            return directory.equals(clusterName) || directory.endsWith("/" + clusterName)
-                    ? directory
-                    : directory + (directory.isEmpty() ? "" : "/") + clusterName;
-        }
-    }
-
-    /**
-     * Reads the backups of a store.
+     * Reads every backup in a listing.
      *
-     * @param signers if present, a backup counts as complete only if these keys signed it and it is in the directory of
-     *     its own cluster
+     * @param checksDirectory whether a signed backup must be in the directory of its own cluster. Anyone can copy a backup to
+     *     the directory of another cluster. A user who selects a backup by its name has named the cluster too.
      */
-    public static BackupCatalog read(BackupStore store, Optional<AllowedSigners> signers, Instant now)
-            throws IOException {
-        return read(
-                store,
-                new ManifestAuthenticator(signers, Optional.of(store.url())),
-                listObjectsByBackup(store, ""),
-                now);
+    static BackupCatalog read(StoreSource source, BackupListing listing, boolean checksDirectory) throws IOException {
+        return new BackupCatalog(source, listing, Integer.MAX_VALUE, checksDirectory);
     }
 
-    static BackupCatalog read(
-            BackupStore store,
-            ManifestAuthenticator authenticator,
-            Map<BackupListEntry, List<BackupStoreObject>> listed,
-            Instant now)
-            throws IOException {
-        var ignoredChecks = new ArrayList<String>();
-        var byCluster = new TreeMap<String, List<Backup>>();
-        for (var backup : read(store, authenticator, listed, findFutureDatedBackups(listed, now), now, ignoredChecks)) {
+    /** Reads only the given number of the newest backups. */
+    BackupCatalog(StoreSource source, BackupListing listing, int limit, boolean checksDirectory) throws IOException {
+        this.source = source;
+        this.checksDirectory = checksDirectory;
+        var entries = listing.backups().keySet().stream().limit(limit).toList();
+        var metadata = entries.stream()
+                .flatMap(entry -> listing.getObjects(entry).stream())
+                .filter(object -> object.role() != ObjectType.DATA)
+                .filter(object -> object.role() != ObjectType.SIGNATURE
+                        || source.signers().isPresent())
+                .map(BackupStoreObject::stored)
+                .distinct()
+                .toList();
+        failures = ObjectRequests.run(
+                metadata, object -> contents.put(object, BackupFetcher.readMetadataObject(source.store(), object)));
+        var futureDated = listing.findFutureDated(source.now());
+        var byCluster = new HashMap<String, List<Backup>>();
+        for (var entry : entries) {
+            var objects = listing.getObjects(entry);
             byCluster
-                    .computeIfAbsent(
-                            new BackupListEntry(backup.directory(), backup.name()).cluster(), _ -> new ArrayList<>())
-                    .add(backup);
+                    .computeIfAbsent(entry.cluster(), _ -> new ArrayList<>())
+                    .add(new Backup(
+                            entry.directory(),
+                            entry.name(),
+                            buildParts(objects),
+                            parseCheckResults(objects),
+                            objects.stream().map(BackupStoreObject::stored).toList(),
+                            futureDated.contains(entry),
+                            findReadFailure(objects)));
         }
-        var clusters = new ArrayList<ClusterBackupCatalog>();
-        byCluster.forEach((name, backups) -> clusters.add(new ClusterBackupCatalog(
-                name,
-                backups.stream().filter(backup -> !backup.parts().isEmpty()).toList(),
-                backups.stream().filter(backup -> backup.parts().isEmpty()).toList())));
-        return new BackupCatalog(store.url(), clusters, ignoredChecks);
+        byCluster.forEach((name, backups) -> clusters.put(name, ClusterBackups.of(name, backups)));
     }
 
-    /** Lists the backups and their objects, newest first, without reading any object. */
-    static Map<BackupListEntry, List<BackupStoreObject>> listObjectsByBackup(BackupStore store, String prefix)
-            throws IOException {
-        return groupByBackup(store.list(prefix));
+    /** Returns the clusters, sorted by name. */
+    public List<ClusterBackups> clusters() {
+        return List.copyOf(clusters.values());
     }
 
-    static Map<BackupListEntry, List<BackupStoreObject>> groupByBackup(List<StoredObject> all) {
-        var listed = new TreeMap<BackupListEntry, List<BackupStoreObject>>(
-                Comparator.comparing(BackupListEntry::name, BackupName.OLDEST_FIRST.reversed())
-                        .thenComparing(BackupListEntry::directory)
-                        .thenComparing(entry -> entry.name().cluster()));
-        for (var stored : all) {
-            var object = BackupStoreObject.fromStoredObject(stored);
-            if (object.isPresent()) {
-                var backup = new BackupListEntry(
-                        object.get().directory(), object.get().backup());
-                listed.computeIfAbsent(backup, _ -> new ArrayList<>()).add(object.get());
-            }
-        }
-        // Objects that were named before the revision was known belong to every backup with the same time. If only one
-        // backup got them, a repeated attempt or a stray object could take them away from a complete backup.
-        var joined = new ArrayList<BackupListEntry>();
-        listed.forEach((backup, objects) -> {
-            if (backup.name().hasRevision()) {
-                var planned =
-                        new BackupListEntry(backup.directory(), backup.name().withoutRevision());
-                objects.addAll(listed.getOrDefault(planned, List.of()));
-                joined.add(planned);
-            }
-        });
-        joined.forEach(listed::remove);
-        return listed;
+    Optional<ClusterBackups> findCluster(String name) {
+        return Optional.ofNullable(clusters.get(name));
     }
 
-    /**
-     * Reads the manifests and check results of the listed backups. Unusable results are reported in
-     * {@code ignoredChecks}.
-     */
-    static List<Backup> read(
-            BackupStore store,
-            ManifestAuthenticator authenticator,
-            Map<BackupListEntry, List<BackupStoreObject>> listed,
-            Set<BackupListEntry> futureDated,
-            Instant now,
-            Collection<String> ignoredChecks)
-            throws IOException {
-        var failures = new ConcurrentHashMap<String, BackupStoreException>();
-        var jsonByName = readMetadataObjects(
-                store,
-                failures,
-                listed.values().stream()
-                        .flatMap(List::stream)
-                        .filter(object -> object.role() == ObjectType.MANIFEST
-                                || object.role() == ObjectType.CHECK
-                                || (object.role() == ObjectType.SIGNATURE
-                                        && authenticator.signers().isPresent()))
-                        .map(BackupStoreObject::stored)
-                        .toList());
-        var backups = new ArrayList<Backup>();
-        listed.forEach((backup, objects) -> backups.add(new Backup(
-                backup.directory(),
-                backup.name(),
-                buildBackupParts(objects, jsonByName, authenticator).stream()
-                        .map(part -> markUnreadable(part, objects, failures))
-                        .toList(),
-                parseCheckResults(objects, jsonByName, now, ignoredChecks),
-                objects.stream().map(BackupStoreObject::stored).toList(),
-                futureDated.contains(backup),
-                findFailure(objects.stream(), failures))));
-        return backups;
+    Stream<Backup> streamBackups() {
+        return clusters.values().stream().flatMap(cluster -> cluster.backups().stream());
     }
 
-    /** A part whose manifest or signature was not delivered would otherwise look incomplete or unsigned. */
-    private static BackupPart markUnreadable(
-            BackupPart part, List<BackupStoreObject> objects, Map<String, BackupStoreException> failures) {
-        return findFailure(
-                        objects.stream()
-                                .filter(object -> object.role() != ObjectType.CHECK
-                                        && object.part().equals(part.name())),
-                        failures)
-                .map(failure -> new BackupPart(
-                        part.name(),
-                        part.data(),
-                        new ManifestState.UnreadableManifest(failure.getMessage() + "; " + failure.hint()),
-                        part.signed()))
-                .orElse(part);
+    /** Returns the check results that are ignored because they are unreadable or dated in the future, each with the reason. */
+    public List<String> ignoredChecks() {
+        return List.copyOf(ignoredChecks);
     }
 
-    private static Optional<BackupStoreException> findFailure(
-            Stream<BackupStoreObject> objects, Map<String, BackupStoreException> failures) {
-        return objects.flatMap(
-                        object -> Stream.ofNullable(failures.get(object.stored().name())))
+    /** An object that was deleted after the listing is no failure. */
+    private Optional<BackupStoreException> findReadFailure(List<BackupStoreObject> objects) {
+        return objects.stream()
+                .flatMap(object -> Stream.ofNullable(failures.get(object.stored())))
+                .filter(failure -> BackupStoreException.hasKind(failure, FailureKind.UNREADABLE))
+                .map(BackupStoreException.class::cast)
                 .findFirst();
     }
 
     /** Returns the parts that are in the store, and the missing parts that the manifests list. */
-    private static List<BackupPart> buildBackupParts(
-            List<BackupStoreObject> objects, Map<String, byte[]> jsonByName, ManifestAuthenticator authenticator) {
+    private List<BackupPart> buildParts(List<BackupStoreObject> objects) {
         var parts = new TreeMap<String, BackupPart>(
                 Comparator.comparing((String part) -> !part.equals(BackupStoreObject.SNAPSHOT))
                         .thenComparing(Comparator.naturalOrder()));
-        for (var object : objects) {
-            if (object.role() != ObjectType.CHECK) {
-                parts.computeIfAbsent(object.part(), name -> buildBackupPart(name, objects, jsonByName, authenticator));
+        objects.stream()
+                .filter(object -> object.role() != ObjectType.CHECK)
+                .collect(Collectors.groupingBy(BackupStoreObject::part))
+                .forEach((name, own) -> parts.put(name, buildPart(name, own)));
+        for (var part : List.copyOf(parts.values())) {
+            for (var name : part.parsedManifest().flatMap(BackupManifest::parts).orElse(List.of())) {
+                parts.putIfAbsent(name, buildPart(name, List.of()));
             }
         }
-        var listed = parts.values().stream()
-                .flatMap(part -> part.parsedManifest().flatMap(BackupManifest::parts).stream())
-                .flatMap(List::stream)
-                .toList();
-        listed.forEach(name -> parts.putIfAbsent(
-                name, new BackupPart(name, Optional.empty(), new ManifestState.MissingManifest(), false)));
         return List.copyOf(parts.values());
     }
 
-    private static BackupPart buildBackupPart(
-            String name,
-            List<BackupStoreObject> objects,
-            Map<String, byte[]> jsonByName,
-            ManifestAuthenticator authenticator) {
+    private BackupPart buildPart(String name, List<BackupStoreObject> objects) {
         var roles = objects.stream()
-                .filter(object -> object.part().equals(name))
-                .collect(toMap(BackupStoreObject::role, object -> object, (first, _) -> first));
-        var signature = Optional.ofNullable(roles.get(ObjectType.SIGNATURE))
-                .flatMap(object ->
-                        Optional.ofNullable(jsonByName.get(object.stored().name())));
-        var manifest = Optional.ofNullable(roles.get(ObjectType.MANIFEST))
-                .flatMap(object -> Optional.ofNullable(
-                                jsonByName.get(object.stored().name()))
-                        .map(json -> authenticator
-                                .findRejectionReason(object, json, signature)
-                                .<ManifestState>map(ManifestState.UntrustedManifest::new)
-                                .orElseGet(() -> BackupPart.parseManifest(json, object.backup(), name))))
-                .orElseGet(ManifestState.MissingManifest::new);
-        return new BackupPart(
-                name,
-                Optional.ofNullable(roles.get(ObjectType.DATA)).map(BackupStoreObject::stored),
-                manifest,
-                roles.containsKey(ObjectType.SIGNATURE));
+                .collect(Collectors.toMap(BackupStoreObject::role, object -> object, (first, _) -> first));
+        var signature = Optional.ofNullable(roles.get(ObjectType.SIGNATURE));
+        // A part whose manifest or signature was not delivered would otherwise look incomplete or unsigned.
+        var manifest = findReadFailure(objects)
+                .<ManifestState>map(
+                        failure -> new ManifestState.UnreadableManifest(failure.getMessage() + "; " + failure.hint()))
+                .orElseGet(() -> parseManifest(roles.get(ObjectType.MANIFEST), signature));
+        var data = Optional.ofNullable(roles.get(ObjectType.DATA)).map(BackupStoreObject::stored);
+        return new BackupPart(name, data, manifest, signature.isPresent());
     }
 
-    private static List<BackupCheckResult> parseCheckResults(
-            List<BackupStoreObject> objects,
-            Map<String, byte[]> jsonByName,
-            Instant now,
-            Collection<String> ignoredChecks) {
+    private ManifestState parseManifest(@Nullable BackupStoreObject manifest, Optional<BackupStoreObject> signature) {
+        var json = manifest == null ? null : contents.get(manifest.stored());
+        if (manifest == null || json == null) {
+            return new ManifestState.MissingManifest();
+        }
+        if (source.signers().isPresent()) {
+            var text = signature
+                    .map(object -> contents.get(object.stored()))
+                    .map(bytes -> new String(bytes, StandardCharsets.UTF_8));
+            try {
+                BackupFetcher.verifySignature(
+                        source.signers().get(), manifest.stored().name(), json, text, manifest.backup());
+            } catch (BackupCryptoException e) {
+                return new ManifestState.UntrustedManifest(String.valueOf(e.getMessage()));
+            }
+            var cluster = manifest.backup().cluster();
+            var directory = BackupName.parseClusterName(
+                    manifest.directory().isEmpty() ? source.store().url() : manifest.directory());
+            if (checksDirectory && !directory.equals(cluster)) {
+                return new ManifestState.UntrustedManifest(
+                        "the backup belongs to cluster " + cluster + ", but is in the directory " + directory);
+            }
+        }
+        return BackupPart.parseManifest(json, manifest.backup(), manifest.part());
+    }
+
+    private List<BackupCheckResult> parseCheckResults(List<BackupStoreObject> objects) {
         var checks = new ArrayList<BackupCheckResult>();
         for (var object : objects) {
             var name = object.stored().name();
-            if (object.role() == ObjectType.CHECK
-                    && jsonByName.containsKey(name)
-                    && !name.endsWith(BackupStoreObject.ACCEPTANCE)) {
+            var json = contents.get(object.stored());
+            if (object.role() == ObjectType.CHECK && json != null && !name.endsWith(BackupStoreObject.ACCEPTANCE)) {
                 try {
-                    var check = BackupJsonCodec.parseCheckResult(jsonByName.get(name));
-                    if (isLaterBeyondClockSkewTolerance(check.at(), now)) {
+                    var check = BackupJsonCodec.parseCheckResult(json);
+                    if (BackupListing.isClearlyLater(check.at(), source.now())) {
                         ignoredChecks.add(name + ": " + Backup.FUTURE_DATED);
                     } else if (!check.backup().equals(object.backup().baseName())) {
                         ignoredChecks.add(name + ": the file describes a different backup, " + check.backup());
@@ -280,100 +186,5 @@ public record BackupCatalog(String url, List<ClusterBackupCatalog> clusters, Lis
         }
         checks.sort(Comparator.comparing(BackupCheckResult::at));
         return checks;
-    }
-
-    private static boolean isLaterBeyondClockSkewTolerance(Instant time, Instant reference) {
-        return time.isAfter(reference.plus(CLOCK_TOLERANCE));
-    }
-
-    /**
-     * Returns the backups that appear to be the newest of their cluster only because their timestamp is wrong. If such
-     * a backup were not detected, it would be selected instead of backups that are actually newer.
-     *
-     * @param listing the backups, sorted by the timestamp in their names, newest first
-     */
-    static Set<BackupListEntry> findFutureDatedBackups(
-            Map<BackupListEntry, List<BackupStoreObject>> listing, Instant now) {
-        var byCluster = listing.keySet().stream().collect(groupingBy(BackupListEntry::cluster));
-        return byCluster.values().stream()
-                .flatMap(cluster -> cluster.stream()
-                        .takeWhile(backup ->
-                                isLaterBeyondClockSkewTolerance(backup.name().taken(), now)
-                                        || hasInconsistentTimestamp(backup, cluster, listing)))
-                .collect(Collectors.toSet());
-    }
-
-    /**
-     * Returns whether a backup was created on a machine whose clock was ahead. The timestamp of such a backup is later
-     * than its upload time. A slow clock on the storage server has the same effect, so the error must be confirmed by a
-     * second backup. The second backup must have a later upload time, the same or a higher revision, and an earlier
-     * timestamp.
-     */
-    private static boolean hasInconsistentTimestamp(
-            BackupListEntry backup,
-            List<BackupListEntry> cluster,
-            Map<BackupListEntry, List<BackupStoreObject>> listing) {
-        var name = backup.name();
-        var stored = findFirstUploadTime(listing.getOrDefault(backup, List.of()));
-        return isLaterBeyondClockSkewTolerance(name.taken(), stored)
-                && cluster.stream()
-                        .anyMatch(other -> isLaterBeyondClockSkewTolerance(
-                                        name.taken(), other.name().taken())
-                                && other.name().revision() >= name.revision()
-                                && findFirstUploadTime(listing.getOrDefault(other, List.of()))
-                                        .isAfter(stored));
-    }
-
-    private static Instant findFirstUploadTime(List<BackupStoreObject> objects) {
-        return objects.stream()
-                .map(object -> object.stored().modified())
-                .min(Comparator.naturalOrder())
-                .orElseThrow();
-    }
-
-    /**
-     * Reads objects from the backup store, omitting any object that was deleted after the store was listed. An
-     * object that the store cannot deliver is added to {@code failures} instead.
-     */
-    private static Map<String, byte[]> readMetadataObjects(
-            BackupStore store, Map<String, BackupStoreException> failures, Collection<StoredObject> objects)
-            throws IOException {
-        try (var threads = Executors.newFixedThreadPool(
-                MAX_CONCURRENT_READS, Thread.ofVirtual().factory())) {
-            var reads = new LinkedHashMap<String, Future<Optional<byte[]>>>();
-            objects.forEach(object ->
-                    reads.put(object.name(), threads.submit(() -> readObjectIfExists(store, object, failures))));
-            try {
-                var found = new LinkedHashMap<String, byte[]>();
-                for (var read : reads.entrySet()) {
-                    read.getValue().get().ifPresent(bytes -> found.put(read.getKey(), bytes));
-                }
-                return found;
-            } catch (ExecutionException e) {
-                threads.shutdownNow();
-                if (e.getCause() instanceof IOException failure) {
-                    throw failure;
-                }
-                throw new IllegalStateException("failed to read an object from " + store.url(), e.getCause());
-            } catch (InterruptedException e) {
-                threads.shutdownNow();
-                Thread.currentThread().interrupt();
-                throw new IOException("interrupted while reading from " + store.url(), e);
-            }
-        }
-    }
-
-    private static Optional<byte[]> readObjectIfExists(
-            BackupStore store, StoredObject object, Map<String, BackupStoreException> failures) throws IOException {
-        try {
-            return Optional.of(BackupFetcher.readMetadataObject(store, object));
-        } catch (BackupStoreException e) {
-            if (e.kind() == FailureKind.UNREADABLE) {
-                failures.put(object.name(), e);
-            } else if (e.kind() != FailureKind.MISSING) {
-                throw e;
-            }
-            return Optional.empty();
-        }
     }
 }

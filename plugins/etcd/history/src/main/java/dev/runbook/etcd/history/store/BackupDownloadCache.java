@@ -14,14 +14,18 @@ import dev.runbook.etcd.backup.catalog.Backup;
 import dev.runbook.etcd.backup.catalog.BackupException;
 import dev.runbook.etcd.backup.catalog.BackupFetcher;
 import dev.runbook.etcd.backup.catalog.BackupLocation;
+import dev.runbook.etcd.backup.catalog.BackupPart;
 import dev.runbook.etcd.backup.catalog.SnapshotUnpacker;
 import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.cluster.lineage.Lineage;
 import dev.runbook.etcd.cluster.snapshot.BackupResolver;
 import dev.runbook.etcd.cluster.snapshot.SignatureStatus;
 import dev.runbook.etcd.cluster.snapshot.SnapshotFacts;
+import dev.runbook.etcd.cluster.wal.EndOfLog;
 import dev.runbook.etcd.core.history.RecoveryTarget;
-import dev.runbook.etcd.core.history.ShippedLog;
+import dev.runbook.etcd.history.select.BackupSides;
+import dev.runbook.etcd.history.select.ClusterBackups;
+import dev.runbook.etcd.history.select.LatestAfterLossException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,18 +51,12 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
     private final TemporaryDirectory scratch;
 
     private final Map<Path, String> backupUrls = new LinkedHashMap<>();
-    /** The locations in the backup store of the snapshots that hosts can download directly. */
-    private final Map<Path, BackupStoreFile> origins = new HashMap<>();
+    /** The backups that have been fetched, and the compressed files under their own path and under that of their copy. */
+    private final Map<Path, FetchedFile> fetched = new HashMap<>();
     /** The backups selected so far. They are cached because "latest" may later refer to a different backup. */
     private final Map<Path, Backup> backups = new HashMap<>();
 
-    /** The decompressed copies, keyed by the path of the compressed file. */
-    private final Map<Path, Path> decompressedCopies = new HashMap<>();
-
-    /** The metadata of snapshots that are not downloaded, taken from their backup manifests. */
-    private final Map<Path, SnapshotFacts> manifestFacts = new HashMap<>();
-
-    private final Map<Path, SortedMap<String, byte[]>> hostArchives = new HashMap<>();
+    private final Map<Path, SortedMap<String, byte[]>> hostFiles = new HashMap<>();
 
     /** The backups that the results of replays stand for. */
     private final Map<Path, Path> replays = new HashMap<>();
@@ -78,6 +76,11 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
         this.notes = notes;
         this.access = access;
         this.scratch = scratch;
+    }
+
+    /** Returns the cache of a command, or empty if the command reads no stores. */
+    public static Optional<BackupDownloadCache> find(RemoteFileResolver remote) {
+        return remote instanceof BackupDownloadCache cache ? Optional.of(cache) : Optional.empty();
     }
 
     @Override
@@ -103,32 +106,33 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
                     ? access.checkUnsignedFile(local).or(() -> decompress(local))
                     : Optional.empty();
         }
-        if (Files.exists(local) || manifestFacts.containsKey(local)) {
+        if (Files.exists(local) || describe(local).manifestFacts().isPresent()) {
             return Optional.empty();
         }
         var location = BackupLocation.parse(text);
-        try (var store = access.openStore(location.store())) {
-            var found = BackupFinder.findBackup(
-                    store, location.choice(), access.readAllowedSigners(), Instant.now(), access);
+        try (var source = open(local)) {
+            var store = source.store();
+            var found = new BackupFinder(source, access).find(location.choice());
             found.notes().forEach(notes);
             var fetch = access.createFetcher(store, notes);
             var manifest = fetch.fetchManifest(found.backup(), location.selectedPartName());
             var object = BackupFetcher.resolveDataObjectName(found.backup(), manifest);
-            if (manifest.stored().recipients().isEmpty()
+            boolean isDirect = manifest.stored().recipients().isEmpty()
                     && !found.backup().isHidden()
-                    && store.presign(object).isPresent()) {
-                origins.put(local, new BackupStoreFile(location.store(), object, Optional.of(downloads)));
-            }
+                    && store.presign(object).isPresent();
+            var stored = Optional.of(new BackupStoreFile(location.store(), object, Optional.of(downloads)))
+                    .filter(_ -> isDirect);
+            Optional<SnapshotFacts> facts = Optional.empty();
             var name = found.backup().name().baseName();
             if (downloads) {
                 notes.accept("Downloading backup " + name + " from " + store.url());
                 scratch.ensureExists();
                 fetch.fetchToFile(found.backup(), location.selectedPartName(), local);
-            } else if (origins.containsKey(local) && manifest.content() instanceof BackupManifest.Snapshot snapshot) {
+            } else if (isDirect && manifest.content() instanceof BackupManifest.Snapshot snapshot) {
                 notes.accept("Using backup " + name + " in " + store.url() + " without downloading it: revision "
                         + snapshot.revision() + ", "
                         + ByteSizeFormatter.format(manifest.stored().plainSize()));
-                manifestFacts.put(local, buildSnapshotFactsFromManifest(local, manifest.stored(), snapshot));
+                facts = Optional.of(buildSnapshotFactsFromManifest(local, manifest.stored(), snapshot));
             } else {
                 return Optional.of(Problem.onCommandLine(
                         "not-downloaded",
@@ -138,6 +142,7 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
                         "omit --no-download, or run this command on a machine with a fast connection to the store"));
             }
             backups.put(local, found.backup());
+            fetched.put(local, new FetchedFile(local, text, stored, facts));
             return Optional.empty();
         } catch (LatestAfterLossException e) {
             return Optional.of(Problem.onCommandLine(
@@ -179,19 +184,6 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
     }
 
     @Override
-    public List<String> listBackups(String url) throws IOException {
-        try (var store = access.openStore(url)) {
-            return BackupCatalog.read(store, Optional.empty(), Instant.now()).clusters().stream()
-                    .flatMap(cluster -> cluster.backups().stream())
-                    .filter(backup -> backup.snapshot().isPresent())
-                    .map(Backup::name)
-                    .sorted(BackupName.OLDEST_FIRST)
-                    .map(BackupName::baseName)
-                    .toList();
-        }
-    }
-
-    @Override
     public synchronized List<Lineage> readLineages() {
         var found = new ArrayList<>(access.readJournalLineages());
         backupUrls.values().stream()
@@ -206,98 +198,143 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
         return access.readSides(url, notes);
     }
 
-    @Override
+    /** Returns whether a path stands for a whole backup store, as opposed to one backup or file. */
     public synchronized boolean isStore(Path local) {
         var url = backupUrls.get(local);
         return url == null ? Files.isDirectory(local) : !BackupLocation.hasSelector(url);
     }
 
-    @Override
-    public synchronized List<StoredSnapshot> listSnapshots(Path local) throws IOException {
-        var url = BackupLocation.parse(describeOrigin(local.toAbsolutePath())).store();
-        try (var store = access.openStore(url)) {
-            var snapshots = new ArrayList<StoredSnapshot>();
-            for (var backup : BackupFinder.listRestorableBackups(
-                    store, access.readAllowedSigners(), Instant.now(), access, notes)) {
-                var path = resolveLocalPath(backup.formatLocationIn(url)).orElseThrow();
-                backups.putIfAbsent(path, backup);
-                snapshots.add(new StoredSnapshot(
-                        path,
-                        backup.name().taken(),
-                        backup.findSnapshotContent()
-                                .map(BackupManifest.Snapshot::revision)
-                                .orElse(0L),
-                        StoredLog.getClusterId(backup),
-                        backup.hostFileParts().stream()
-                                .anyMatch(part -> part.findProblem().isEmpty())));
-            }
-            return snapshots;
+    /** Returns the store that a path stands for, or that has the backup for which it stands. */
+    private String locateStore(Path local) {
+        return BackupLocation.parse(describe(local.toAbsolutePath()).origin()).store();
+    }
+
+    private StoreSource open(Path local) throws IOException {
+        return access.openSource(locateStore(local), Instant.now());
+    }
+
+    /** Returns the names of the backups in a store that contain a snapshot, oldest first. */
+    public List<String> listBackups(String url) throws IOException {
+        try (var source = new StoreSource(access.openStore(url), Optional.empty(), Instant.now())) {
+            return source.readCatalog()
+                    .streamBackups()
+                    .filter(backup -> backup.snapshot().isPresent())
+                    .map(Backup::name)
+                    .sorted(BackupName.OLDEST_FIRST)
+                    .map(BackupName::baseName)
+                    .toList();
+        }
+    }
+
+    /** Returns the backups from which a replay may begin, newest first. Fails if the store that a path stands for has none. */
+    public synchronized List<Backup> listBases(Path store) throws IOException {
+        try (var source = open(store)) {
+            var found = new BackupFinder(source, access).findBases();
+            found.notes().forEach(notes);
+            return found.backups();
         } catch (LatestAfterLossException e) {
             throw new IOException(
-                    e.getMessage() + "; " + e.formatHintForInput(describeOrigin(local.toAbsolutePath())), e);
+                    e.getMessage() + "; "
+                            + e.formatHintForInput(
+                                    describe(store.toAbsolutePath()).origin()),
+                    e);
         } catch (IOException e) {
             throw BackupException.appendHint(e);
         }
     }
 
-    @Override
-    public synchronized Optional<ShippedLog> findShippedLog(Path local, RecoveryTarget target) throws IOException {
-        var backup = backups.get(local);
-        if (backup == null) {
-            return Optional.empty();
-        }
-        var url = BackupLocation.parse(Objects.requireNonNull(backupUrls.get(local)))
-                .store();
-        var log = logs.get(url);
+    /** Returns the path to which a backup of a store is downloaded when that path is first read. */
+    public synchronized Path resolveBackup(Path store, Backup backup) {
+        var path = resolveLocalPath(backup.formatLocationIn(locateStore(store))).orElseThrow();
+        backups.putIfAbsent(path, backup);
+        return path;
+    }
+
+    /** Returns the log next to a backup that has been resolved or fetched. Each store is listed once. */
+    public synchronized StoredLog readLog(Path local) throws IOException {
+        var log = logs.get(locateStore(local));
         if (log == null) {
-            try (var store = access.openStore(url)) {
-                log = StoredLog.read(store, access.readAllowedSigners(), Instant.now());
+            try (var source = open(local)) {
+                var backup = Objects.requireNonNull(backups.get(local));
+                log = source.readLog(source.readClusterOf(backup));
                 try {
-                    log.addEarlierVersions(store);
+                    log.addEarlierVersions(source.store());
                 } catch (BackupStoreException e) {
                     notes.accept("cannot look for deleted pieces of the log: " + e.getMessage());
                 }
             } catch (IOException e) {
                 throw BackupException.appendHint(e);
             }
-            logs.put(url, log);
+            logs.put(locateStore(local), log);
         }
-        return log.isEmpty() ? Optional.empty() : Optional.of(new ShippedLogReader(access, url, log, backup, target));
+        return log;
     }
 
-    @Override
+    /** Returns the log after a backup, or empty if the path is an ordinary file or its store has no shipped log. */
+    public synchronized Optional<ShippedLog> findShippedLog(Path local, RecoveryTarget target) throws IOException {
+        var backup = backups.get(local);
+        return backup == null || !readLog(local).points().hasLog()
+                ? Optional.empty()
+                : Optional.of(new ShippedLog(access, locateStore(local), readLog(local), backup, target));
+    }
+
+    /** Returns the location that selects a backup by its name, if the user has selected that backup as the newest one. */
     public synchronized Optional<String> findNameOfLatest(Path local) {
-        return Optional.ofNullable(backupUrls.get(local))
-                .map(BackupLocation::parse)
-                .filter(location -> location.choice() instanceof BackupLocation.BackupSelector.LatestBackupSelector)
-                .flatMap(location -> Optional.ofNullable(backups.get(local))
-                        .map(backup -> backup.formatLocationIn(location.store())));
+        return Optional.ofNullable(backups.get(local))
+                .filter(_ -> BackupLocation.parse(describe(local).origin()).choice()
+                        instanceof BackupLocation.BackupSelector.LatestBackupSelector)
+                .map(backup -> backup.formatLocationIn(locateStore(local)));
     }
 
-    @Override
+    /** Returns how far the names in the store show its log to go, or empty if the log has no entry after the backup. */
     public synchronized Optional<EndOfLog> findEndOfLogAfter(Path local) throws IOException {
         var backup = Objects.requireNonNull(backups.get(local));
-        try (var store =
-                access.openStore(BackupLocation.parse(describeOrigin(local)).store())) {
-            var signers = access.readAllowedSigners();
-            var own = StoredLog.read(store, backup, signers, Instant.now());
+        try (var source = open(local)) {
+            var end = source.readLog(ClusterBackups.of("", List.of(backup)))
+                    .points()
+                    .findEndOfLogAfter(backup);
             // Only the other manifests show a loss, or that a later history is of an obsolete side.
-            var log = own.findLastPieceAfter(backup).isEmpty() ? own : StoredLog.read(store, signers, Instant.now());
-            return log.findLastPieceAfter(backup).map(piece -> piece.toEndOfLog(log.isLost(piece, backup)));
+            return end.isEmpty()
+                    ? end
+                    : source.readLog(source.readClusterOf(backup)).points().findEndOfLogAfter(backup);
         }
     }
 
-    /** Makes replays ignore the logs on the hosts. */
+    /**
+     * Returns the earlier backup with the host files for a backup that contains only a snapshot. For the result of a replay,
+     * returns the backup whose host files it has. Returns empty if the given file has host files or is not from a store.
+     */
+    public synchronized Optional<Path> findEarlierHostFiles(Path local) throws IOException {
+        var base = replays.getOrDefault(local, local);
+        var backup = backups.get(base);
+        // Do not fall back if host files have an untrusted signature, because the operator must see that error.
+        if (backup == null
+                || backup.hasHostFiles()
+                || backup.hostFileParts().stream().anyMatch(BackupPart::isUntrusted)) {
+            return Optional.ofNullable(replays.get(local));
+        }
+        try (var source = open(base)) {
+            return source.readClusterOf(backup).findHostFiles(backup).map(files -> resolveBackup(base, files));
+        } catch (IOException e) {
+            throw BackupException.appendHint(e);
+        }
+    }
+
+    @Override
+    public synchronized FetchedFile describe(Path local) {
+        return fetched.getOrDefault(local, FetchedFile.of(local, backupUrls.getOrDefault(local, local.toString())));
+    }
+
+    /** Makes replays ignore the logs on the hosts, so that they test the store. */
     public synchronized void useOnlyShippedLog() {
         usesOnlyShippedLog = true;
     }
 
-    @Override
     public synchronized boolean shouldUseOnlyShippedLog() {
         return usesOnlyShippedLog;
     }
 
-    @Override
+    /** Lets the result of a replay stand for a backup, whose host files and signature it then has. */
     public synchronized void recordReplay(Path result, Path backup) {
         replays.put(result, backup);
     }
@@ -308,52 +345,29 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
     }
 
     @Override
-    public synchronized Optional<SnapshotFacts> readFactsFromManifest(Path local) {
-        return Optional.ofNullable(manifestFacts.get(local));
-    }
-
-    @Override
-    public synchronized SortedMap<String, byte[]> readHostArchives(Path local) throws IOException {
-        var archives = hostArchives.get(local);
+    public synchronized SortedMap<String, byte[]> readHostFiles(Path local) throws IOException {
+        var archives = hostFiles.get(local);
         if (archives == null) {
             var base = replays.get(local);
-            archives = base == null ? fetchHostArchives(local) : readHostArchives(base);
-            hostArchives.put(local, archives);
+            archives = base == null ? fetchHostFiles(local) : readHostFiles(base);
+            hostFiles.put(local, archives);
         }
         return archives;
     }
 
-    @Override
-    public synchronized Optional<Path> findEarlierHostFiles(Path local) throws IOException {
-        var base = replays.getOrDefault(local, local);
-        var backup = backups.get(base);
-        // Do not fall back if host files have an untrusted signature, because the operator must see that error.
-        if (backup == null
-                || backup.hostFileParts().stream()
-                        .anyMatch(part -> part.findProblem().isEmpty() || part.isUntrusted())) {
-            return Optional.ofNullable(replays.get(local));
-        }
-        return listSnapshots(base).stream()
-                .filter(other -> other.hasHostFiles()
-                        && !other.taken().isAfter(backup.name().taken()))
-                .findFirst()
-                .map(StoredSnapshot::local);
-    }
-
-    private SortedMap<String, byte[]> fetchHostArchives(Path local) throws IOException {
+    private SortedMap<String, byte[]> fetchHostFiles(Path local) throws IOException {
         var archives = new TreeMap<String, byte[]>();
         var backup = backups.get(local);
         if (backup == null) {
             return archives;
         }
-        try (var store = access.openStore(BackupLocation.parse(Objects.requireNonNull(backupUrls.get(local)))
-                .store())) {
+        try (var store = access.openStore(locateStore(local))) {
             backup.hostFileParts()
                     .forEach(part -> part.findProblem()
                             .ifPresent(reason -> notes.accept(
                                     "cannot use the files of " + part.name() + " in the backup: " + reason)));
             access.createFetcher(store, notes)
-                    .fetchHostArchives(backup)
+                    .fetchHostFiles(backup)
                     .forEach((host, part) -> archives.put(host, part.tar().array()));
         } catch (IOException e) {
             throw BackupException.appendHint(e);
@@ -385,28 +399,9 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
         return Files.write(Files.createFile(file, OwnerOnly.FILE), content);
     }
 
-    @Override
-    public synchronized Path resolveUncompressedPath(Path local) {
-        return decompressedCopies.getOrDefault(local, local);
-    }
-
-    @Override
-    public synchronized String describeOrigin(Path local) {
-        var original = decompressedCopies.keySet().stream()
-                .filter(compressed -> local.equals(decompressedCopies.get(compressed)))
-                .findFirst()
-                .orElse(local);
-        return backupUrls.getOrDefault(original, original.toString());
-    }
-
-    @Override
-    public synchronized Optional<BackupStoreFile> findBackupStoreLocation(Path local) {
-        return Optional.ofNullable(origins.get(local));
-    }
-
     /** Decompresses a local file if it is compressed or archived. */
     private Optional<Problem> decompress(Path file) {
-        if (decompressedCopies.containsKey(file)) {
+        if (fetched.containsKey(file)) {
             return Optional.empty();
         }
         try {
@@ -419,7 +414,8 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
             var copy = tempDirectory.resolve(
                     file.getFileName().toString().replaceFirst("(\\.(zst|gz|age|zip|tar|tgz))+$", ""));
             SnapshotUnpacker.unpack(file, access.readAgeIdentities(), copy);
-            decompressedCopies.put(file, copy);
+            fetched.put(file, FetchedFile.of(copy, file.toString()));
+            fetched.put(copy, FetchedFile.of(copy, file.toString()));
             return Optional.empty();
         } catch (BackupCryptoException | BackupException e) {
             return Optional.of(Problem.onCommandLine(

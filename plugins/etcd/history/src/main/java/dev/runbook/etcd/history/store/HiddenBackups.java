@@ -1,70 +1,66 @@
 package dev.runbook.etcd.history.store;
 
-import dev.runbook.engine.crypto.AllowedSigners;
 import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.etcd.backup.BackupName;
 import dev.runbook.etcd.backup.StreamDigest;
 import dev.runbook.etcd.backup.catalog.Backup;
+import dev.runbook.etcd.backup.catalog.BackupException;
 import dev.runbook.etcd.backup.catalog.BackupStoreObject;
-import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.backup.store.StoredObject;
+import dev.runbook.etcd.history.select.LatestBackups;
+import dev.runbook.etcd.history.select.UnknownLatestException;
 import java.io.IOException;
-import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Finds the backups whose objects were deleted or overwritten, but remain as earlier versions in a versioned bucket.
  * Backups are never changed, so the oldest version of each object is the original.
  */
-public record HiddenBackups(BackupStore store, Optional<AllowedSigners> signers, Instant now) {
+public record HiddenBackups(StoreSource source) {
     /**
-     * Returns the hidden backups that have a complete snapshot, grouped by cluster. A refusal of the store is only a
-     * note, because it must not block the use of the other backups.
+     * Returns the hidden backups that have a complete snapshot, with the name of the cluster of each. A refusal of the store is
+     * only a note, because it must not block the use of the other backups.
      */
-    public List<ClusterBackupCatalog> find(String prefix, Predicate<BackupName> filter, Consumer<String> notes)
+    public SequencedMap<Backup, String> find(String prefix, Predicate<BackupName> filter, Consumer<String> notes)
             throws IOException {
+        var found = new LinkedHashMap<Backup, String>();
         try {
-            var earlier = store.listOriginals(prefix);
-            if (BackupCatalog.groupByBackup(earlier).keySet().stream()
-                    .noneMatch(backup -> filter.test(backup.name()))) {
-                return List.of();
+            var earlier = source.store().listOriginals(prefix);
+            if (BackupListing.of(earlier).listNames().stream().noneMatch(filter)) {
+                return found;
             }
             // The result of an integrity check is ignored, because it may be about the objects that overwrote the
             // backup.
-            var listed = BackupCatalog.groupByBackup(selectOriginals(earlier, store.list(prefix)).stream()
-                    .filter(object -> !BackupStoreObject.isCheckResult(object))
-                    .toList());
-            listed.values()
+            var listing =
+                    BackupListing.of(selectOriginals(earlier, source.store().list(prefix)).stream()
+                            .filter(object -> !BackupStoreObject.isCheckResult(object))
+                            .toList());
+            listing.backups()
+                    .values()
                     .removeIf(objects -> objects.stream()
                             .allMatch(object -> object.stored().version().isEmpty()));
-            listed.keySet().removeIf(backup -> !filter.test(backup.name()));
-            var authenticator = new ManifestAuthenticator(signers, Optional.empty());
-            return BackupCatalog.read(store, authenticator, listed, now).clusters().stream()
-                    .map(cluster -> new ClusterBackupCatalog(
-                            cluster.name(),
-                            cluster.backups().stream()
-                                    .filter(Backup::hasCompleteSnapshot)
-                                    .toList(),
-                            List.of()))
-                    .filter(cluster -> !cluster.backups().isEmpty())
-                    .toList();
+            listing.backups().keySet().removeIf(backup -> !filter.test(backup.name()));
+            for (var cluster : BackupCatalog.read(source, listing, /* checksDirectory= */ false)
+                    .clusters()) {
+                cluster.backups().stream()
+                        .filter(Backup::hasCompleteSnapshot)
+                        .forEach(backup -> found.put(backup, cluster.name()));
+            }
         } catch (BackupStoreException e) {
             notes.accept("cannot look for deleted backups among the earlier versions of objects: " + e.getMessage()
                     + "; if the bucket is versioned, " + e.hint());
-            return List.of();
         }
-    }
-
-    List<Backup> list(String prefix, Predicate<BackupName> filter, Consumer<String> notes) throws IOException {
-        return find(prefix, filter, notes).stream()
-                .flatMap(cluster -> cluster.backups().stream())
-                .toList();
+        return found;
     }
 
     /**
@@ -72,13 +68,15 @@ public record HiddenBackups(BackupStore store, Optional<AllowedSigners> signers,
      * The backups that an ordinary pruning has hidden are both older and at an earlier revision.
      */
     public boolean mention(Optional<Backup> selected, Consumer<String> notes) throws IOException {
-        var hidden = list(
-                selected.map(backup -> backup.resolveObjectName(backup.name().cluster() + "-"))
-                        .orElse(""),
-                name -> selected.isEmpty()
-                        || !name.taken().isBefore(selected.get().name().taken())
-                        || name.revision() > selected.get().revision(),
-                notes);
+        var hidden = find(
+                        selected.map(backup ->
+                                        backup.resolveObjectName(backup.name().cluster() + "-"))
+                                .orElse(""),
+                        name -> selected.isEmpty()
+                                || !name.taken().isBefore(selected.get().name().taken())
+                                || name.revision() > selected.get().revision(),
+                        notes)
+                .keySet();
         hidden.stream()
                 .max(Comparator.comparing(Backup::name, BackupName.OLDEST_FIRST))
                 .map(newest -> newest.resolveObjectName(newest.name().baseName()))
@@ -99,7 +97,7 @@ public record HiddenBackups(BackupStore store, Optional<AllowedSigners> signers,
         for (var part : backup.parts()) {
             if (part.findProblem().isEmpty()) {
                 var digest = StreamDigest.digestAndClose(
-                        store.readVersion(part.data().orElseThrow()));
+                        source.store().readVersion(part.data().orElseThrow()));
                 if (!digest.sha256()
                         .equalsIgnoreCase(
                                 part.parsedManifest().orElseThrow().stored().sha256())) {
@@ -116,5 +114,27 @@ public record HiddenBackups(BackupStore store, Optional<AllowedSigners> signers,
         earlier.forEach(object -> originals.putIfAbsent(object.name(), object));
         current.forEach(object -> originals.putIfAbsent(object.name(), object));
         return List.copyOf(originals.values());
+    }
+
+    /** Adds the hidden backups to the reason why no current backup can be used. */
+    public IOException explain(IOException failure) throws IOException {
+        var notes = new ArrayList<String>();
+        var message = String.valueOf(failure.getMessage());
+        if (failure instanceof BackupException missing && !(failure instanceof UnknownLatestException)) {
+            boolean isEmptied = mention(Optional.empty(), notes::add)
+                    && BackupListing.of(source.store().list("")).backups().isEmpty();
+            return new BackupException(
+                    appendNotes(message, notes), isEmptied ? LatestBackups.LIST_HINT : missing.hint());
+        }
+        if (failure instanceof BackupStoreException refusal
+                && refusal.kind() != BackupStoreException.FailureKind.UNREACHABLE
+                && mention(Optional.empty(), notes::add)) {
+            return new BackupStoreException(refusal.kind(), appendNotes(message, notes), refusal.hint());
+        }
+        return failure;
+    }
+
+    static String appendNotes(String message, List<String> notes) {
+        return notes.stream().map(note -> "; " + note).collect(Collectors.joining("", message, ""));
     }
 }

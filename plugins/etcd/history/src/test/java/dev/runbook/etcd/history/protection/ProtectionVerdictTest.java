@@ -9,8 +9,9 @@ import dev.runbook.etcd.backup.LossReport;
 import dev.runbook.etcd.backup.catalog.Backup;
 import dev.runbook.etcd.backup.catalog.BackupPart;
 import dev.runbook.etcd.backup.store.StoredObject;
-import dev.runbook.etcd.history.archive.RecoverableWindow;
-import dev.runbook.etcd.history.archive.Timeline;
+import dev.runbook.etcd.core.identity.ClusterId;
+import dev.runbook.etcd.history.select.RecoverableWindow;
+import dev.runbook.etcd.history.select.Timeline;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -92,7 +93,7 @@ class ProtectionVerdictTest {
                 "prod",
                 Optional.of(fault.equals("damaged") ? damaged : backup).filter(_ -> !fault.equals("empty")),
                 Optional.of(backup).filter(_ -> !fault.equals("empty")),
-                Optional.of(new RecoverableWindow(7, 8, taken, end, "c1", Timeline.Standing.OTHER))
+                Optional.of(new RecoverableWindow(7, 8, taken, end, ClusterId.parse("c1"), Timeline.Standing.OTHER))
                         .filter(_ -> !fault.equals("no log")),
                 Optional.of("a gap").filter(_ -> fault.equals("gap")),
                 Optional.of(NOW).filter(_ -> fault.equals("new CA")),

@@ -21,11 +21,11 @@ import dev.runbook.etcd.core.identity.InitialCluster;
 import dev.runbook.etcd.core.identity.MemberId;
 import dev.runbook.etcd.core.identity.PeerUrl;
 import dev.runbook.etcd.core.wal.ReplayLogWriter;
-import dev.runbook.etcd.history.archive.ArchivedFile;
 import dev.runbook.etcd.history.archive.ArchiverStatus;
 import dev.runbook.etcd.history.archive.ClusterArchive;
-import dev.runbook.etcd.history.archive.RecoverableWindow;
-import dev.runbook.etcd.history.archive.Timeline;
+import dev.runbook.etcd.history.select.ArchivedFile;
+import dev.runbook.etcd.history.select.RecoverableWindow;
+import dev.runbook.etcd.history.select.Timeline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -264,7 +264,7 @@ class ArchivedWeekTest {
         }
         a.archive(now, "--now");
         b.archive(now, "--now");
-        var replaced = Long.toHexString(list(a).timelines().getFirst().clusterId());
+        var replaced = list(a).timelines().getFirst().clusterId().toString();
         var snapshot = saveSnapshot(a.member(), directory.resolve("restored.db"));
         a.kill();
         var alone = Map.of("a", LocalEtcd.newPeerUrl());
@@ -289,7 +289,7 @@ class ArchivedWeekTest {
         assertThat(assertReplays(new RecoveryTarget.Revision(revision), revision))
                 .anyMatch(note -> note.endsWith("may be current"));
 
-        var restored = Long.toHexString(list(a).timelines().getFirst().clusterId());
+        var restored = list(a).timelines().getFirst().clusterId().toString();
         records =
                 List.of(new ClusterRecord("run", restored, List.of(replaced), List.of(), List.of(), Optional.empty()));
         assertThatThrownBy(() -> findPoint(new ArchiveReader(list(a, b, c)), new RecoveryTarget.Latest()))

@@ -16,7 +16,7 @@ import dev.runbook.etcd.history.archive.ArchiveLoss;
 import dev.runbook.etcd.history.archive.ArchiverStatus;
 import dev.runbook.etcd.history.archive.ArchiverStatus.FailureKind;
 import dev.runbook.etcd.history.archive.ClusterArchive;
-import dev.runbook.etcd.history.archive.RecoverableWindow;
+import dev.runbook.etcd.history.select.RecoverableWindow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -16,8 +16,11 @@ import dev.runbook.etcd.cluster.client.JetcdMemberDialer;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.core.client.LocalEtcd;
 import dev.runbook.etcd.core.copies.DataFingerprint;
+import dev.runbook.etcd.history.select.BackupSides;
 import dev.runbook.etcd.history.select.RetentionInterval;
 import dev.runbook.etcd.history.select.RetentionPolicy;
+import dev.runbook.etcd.history.select.SideEvidence;
+import dev.runbook.etcd.history.select.UnknownLatestException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -89,8 +92,8 @@ class BackupContinuityTest {
         assertThat(manifest.stored().object()).endsWith("Z-r4-" + planned.writer() + ".db.zst");
         for (var location :
                 List.of(target.location(), target.withStem(manifest.backup()).location())) {
-            var found = BackupFinder.findBackup(
-                            store, BackupLocation.parse(location).choice(), Optional.empty(), Instant.now())
+            var found = new BackupFinder(new StoreSource(store, Optional.empty(), Instant.now()), SideEvidence.NONE)
+                    .find(BackupLocation.parse(location).choice())
                     .backup();
             assertThat(found.name()).isEqualTo(planned.withRevision(4));
             assertThat(found.findProblem()).isEmpty();
@@ -119,18 +122,9 @@ class BackupContinuityTest {
 
     /** Prunes the store with the strictest policy, and returns the remaining backups, newest first. */
     private List<String> prune() throws IOException {
-        var pruner = new BackupPruner(BackupCatalog.read(store, Optional.empty(), Instant.now())
-                .clusters()
-                .getFirst());
-        var kept = new ArrayList<String>();
-        for (var decision : pruner.decideWhichBackupsToKeep(LAST_ONE, Instant.now())) {
-            if (decision.kept()) {
-                kept.add(decision.backup().name().baseName());
-            } else {
-                pruner.deleteBackup(store, decision.backup());
-            }
-        }
-        return kept;
+        return Pruning.listKept(store, LAST_ONE, Instant.now()).stream()
+                .map(BackupName::baseName)
+                .toList();
     }
 
     /**
@@ -162,19 +156,22 @@ class BackupContinuityTest {
         }
         var latest = new BackupLocation.BackupSelector.LatestBackupSelector(false);
         if (isCertain) {
-            assertThatThrownBy(() -> BackupFinder.findBackup(store, latest, Optional.empty(), Instant.now()))
+            assertThatThrownBy(() -> new BackupFinder(
+                                    new StoreSource(store, Optional.empty(), Instant.now()), SideEvidence.NONE)
+                            .find(latest))
                     .isInstanceOf(UnknownLatestException.class)
                     .hasMessageContaining(good);
             return;
         }
-        assertThat(BackupFinder.findBackup(store, latest, Optional.empty(), Instant.now())
+        assertThat(new BackupFinder(new StoreSource(store, Optional.empty(), Instant.now()), SideEvidence.NONE)
+                        .find(latest)
                         .notes())
                 .singleElement()
                 .asString()
                 .contains(good);
-        var notes = new ArrayList<String>();
-        var _ = BackupFinder.listRestorableBackups(
-                store, Optional.empty(), Instant.now(), SideEvidence.NONE, notes::add);
+        var notes = new BackupFinder(new StoreSource(store, Optional.empty(), Instant.now()), SideEvidence.NONE)
+                .findBases()
+                .notes();
         assertThat(notes).singleElement().asString().contains(good);
     }
 
@@ -195,10 +192,9 @@ class BackupContinuityTest {
         var first = startEmpty();
         put(first, "a", "old");
         var manifest = backUp(first);
-        var continuity = new BackupContinuity(BackupCatalog.read(store, Optional.empty(), Instant.now())
-                .clusters()
-                .getFirst()
-                .backups());
+        var continuity = new StoreSource(store, Optional.empty(), Instant.now())
+                .readOwnCluster()
+                .continuity();
         var bumped = DataFingerprint.ofRevision("other", 2 * DataFingerprint.RESTORE_BUMP);
         assertThat(continuity.compareWithMember(((BackupManifest.Snapshot) manifest.content()).members(), _ -> bumped))
                 .isEmpty();

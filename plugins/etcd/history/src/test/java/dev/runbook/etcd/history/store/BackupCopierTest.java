@@ -14,7 +14,7 @@ import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.backup.store.ObjectUpload;
 import dev.runbook.etcd.backup.store.StoredObject;
 import dev.runbook.etcd.backup.store.directory.FileSystemBackupStore;
-import dev.runbook.etcd.history.store.BackupCopier.CopyResult;
+import dev.runbook.etcd.history.select.SideEvidence;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -58,13 +58,13 @@ class BackupCopierTest {
     }
 
     private Backup backup() throws IOException {
-        return BackupFinder.findBackup(
-                        from, new BackupSelector.BackupNameSelector(NAME, "db"), Optional.empty(), SampleBackups.NOW)
+        return new BackupFinder(new StoreSource(from, Optional.empty(), SampleBackups.NOW), SideEvidence.NONE)
+                .find(new BackupSelector.BackupNameSelector(NAME, "db"))
                 .backup();
     }
 
-    private static CopyResult copy(BackupStore from, Backup backup, BackupStore to) throws IOException {
-        return new BackupCopier(from, to, (_, _, _) -> {}).copy(backup);
+    private static StoreCopier.Result copy(BackupStore from, Backup backup, BackupStore to) throws IOException {
+        return new StoreCopier(from, to, (_, _, _) -> {}).copy(backup);
     }
 
     /** A store that becomes unreachable after it has accepted a given number of objects. */
@@ -110,12 +110,12 @@ class BackupCopierTest {
             var failingStore = new FailingStore(to, objectLimit);
             assertThatThrownBy(() -> copy(from, backup(), failingStore)).hasMessage("lost");
             assertThat(to.list("")).hasSize(objectLimit);
-            assertThat(BackupCatalog.read(to, Optional.empty(), SampleBackups.NOW).clusters().stream()
-                            .flatMap(cluster -> cluster.backups().stream()))
+            assertThat(new StoreSource(to, Optional.empty(), SampleBackups.NOW)
+                            .readCatalog().clusters().stream().flatMap(cluster -> cluster.backups().stream()))
                     .allMatch(backup -> backup.findProblem().isPresent() && !backup.hasCompleteSnapshot());
 
             assertThat(copy(from, backup(), to).objects()).isEqualTo(OBJECT_COUNT - objectLimit);
-            assertThat(copy(from, backup(), to)).isEqualTo(new CopyResult(0, 0));
+            assertThat(copy(from, backup(), to)).isEqualTo(new StoreCopier.Result(0, 0, List.of()));
             for (var object : from.list("")) {
                 assertThat(directory.resolve("two" + objectLimit).resolve(object.name()))
                         .hasSameBinaryContentAs(directory.resolve("one/prod").resolve(object.name()));
@@ -153,10 +153,8 @@ class BackupCopierTest {
         var manifest = directory.resolve("one/prod").resolve(NAME.baseName() + ".cp1.json");
         var aside = Files.move(manifest, directory.resolve("aside"));
 
-        assertThat(copy(from, BackupCopier.selectCompleteParts(backup()), to).objects())
-                .isEqualTo(OBJECT_COUNT - 2);
+        assertThat(copy(from, backup().withCompleteParts(), to).objects()).isEqualTo(OBJECT_COUNT - 2);
         Files.move(aside, manifest);
-        assertThat(copy(from, BackupCopier.selectCompleteParts(backup()), to).objects())
-                .isEqualTo(2);
+        assertThat(copy(from, backup().withCompleteParts(), to).objects()).isEqualTo(2);
     }
 }

@@ -17,13 +17,21 @@ import dev.runbook.etcd.cluster.lineage.CurrentCluster;
 import dev.runbook.etcd.cluster.lineage.Lineage;
 import dev.runbook.etcd.cluster.lineage.ObservedMember;
 import dev.runbook.etcd.core.copies.SampledWrite;
+import dev.runbook.etcd.core.identity.ClusterId;
+import dev.runbook.etcd.history.select.BackupContinuity;
+import dev.runbook.etcd.history.select.BackupLosses;
+import dev.runbook.etcd.history.select.ClusterBackups;
+import dev.runbook.etcd.history.select.LatestAfterLossException;
+import dev.runbook.etcd.history.select.LogPiece;
+import dev.runbook.etcd.history.select.RecoverablePoints;
 import dev.runbook.etcd.history.select.RetentionInterval;
 import dev.runbook.etcd.history.select.RetentionPolicy;
+import dev.runbook.etcd.history.select.SideEvidence;
+import dev.runbook.etcd.history.select.UnknownLatestException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -100,9 +108,13 @@ class BackupLossesTest {
                         .toList()),
                 Optional.empty(),
                 Optional.of(BackupSide.of(answer, answer.sides().getFirst())),
-                Optional.of(cluster.revision));
+                Optional.of(cluster.revision),
+                Optional.empty());
         var continuity = new BackupContinuity(
-                BackupSides.readBackups(store, Optional.empty(), SampleBackups.NOW), snapshot.side());
+                new StoreSource(store, Optional.empty(), SampleBackups.NOW)
+                        .readOwnCluster()
+                        .backups(),
+                snapshot.side());
         var name = new BackupName("prod", time, cluster.revision, "");
         samples.publish(SampleBackups.manifest(
                 name,
@@ -111,9 +123,10 @@ class BackupLossesTest {
                         ? continuity.compare(
                                 snapshot,
                                 readsLog
-                                        ? StoredLog.read(store, Optional.empty(), SampleBackups.NOW)
-                                                ::describeWritesAfter
-                                        : _ -> new StoredLog.LoggedWrites(loggedRevision, false),
+                                        ? new StoreSource(store, Optional.empty(), SampleBackups.NOW)
+                                                .readOwnLog()
+                                                .points()::describeWritesAfter
+                                        : _ -> new RecoverablePoints.LoggedWrites(loggedRevision, false),
                                 _ -> snapshot.fingerprint())
                         : snapshot));
         for (var host : hosts) {
@@ -122,8 +135,9 @@ class BackupLossesTest {
         return name;
     }
 
-    private ClusterBackupCatalog readCluster() throws IOException {
-        return BackupCatalog.read(store, Optional.empty(), SampleBackups.NOW)
+    private ClusterBackups readCluster() throws IOException {
+        return new StoreSource(store, Optional.empty(), SampleBackups.NOW)
+                .readCatalog()
                 .clusters()
                 .getFirst();
     }
@@ -140,9 +154,11 @@ class BackupLossesTest {
 
     /** Resolves {@code latest} in both ways, which must agree. */
     private BackupName findLatest(SideEvidence evidence) throws IOException {
-        var found = BackupFinder.findBackup(
-                store, new LatestBackupSelector(false), Optional.empty(), SampleBackups.NOW, evidence);
-        assertThat(BackupFinder.listRestorableBackups(store, Optional.empty(), SampleBackups.NOW, evidence, _ -> {}))
+        var found = new BackupFinder(new StoreSource(store, Optional.empty(), SampleBackups.NOW), evidence)
+                .find(new LatestBackupSelector(false));
+        assertThat(new BackupFinder(new StoreSource(store, Optional.empty(), SampleBackups.NOW), evidence)
+                        .findBases()
+                        .backups())
                 .first()
                 .isEqualTo(found.backup());
         return found.backup().name();
@@ -156,16 +172,7 @@ class BackupLossesTest {
     /** Keeps the last backup, and returns the remaining backups, newest first. */
     private List<BackupName> prune(String... named) throws IOException {
         var policy = new RetentionPolicy(Map.of(RetentionInterval.LAST, 1), Optional.empty(), Optional.empty());
-        var pruner = new BackupPruner(readCluster());
-        var kept = new ArrayList<BackupName>();
-        for (var decision : pruner.decideWhichBackupsToKeep(policy, List.of(named), SampleBackups.NOW)) {
-            if (decision.kept()) {
-                kept.add(decision.backup().name());
-            } else {
-                pruner.deleteBackup(store, decision.backup());
-            }
-        }
-        return kept;
+        return Pruning.listKept(store, policy, SampleBackups.NOW, named);
     }
 
     @ParameterizedTest
@@ -181,7 +188,7 @@ class BackupLossesTest {
             assertThatThrownBy(() -> findLatest(SideEvidence.NONE))
                     .isInstanceOf(UnknownLatestException.class)
                     .hasMessageContainingAll(good.baseName(), later.baseName());
-            assertThat(readCluster().streamReliableBackups().map(Backup::name)).containsExactly(good);
+            assertThat(readCluster().streamReliable().map(Backup::name)).containsExactly(good);
         }
 
         accept();
@@ -199,8 +206,7 @@ class BackupLossesTest {
         var older = backUp(GOOD);
         backUp(GOOD);
         backUp(EMPTY);
-        new BackupPruner(readCluster())
-                .deleteBackup(store, readCluster().backups().get(1));
+        Pruning.delete(store, readCluster(), readCluster().backups().get(1));
 
         assertThatThrownBy(() -> findLatest(SideEvidence.NONE)).hasMessageContaining(older.baseName());
         assertThat(prune()).contains(older);
@@ -299,7 +305,7 @@ class BackupLossesTest {
 
         assertThat(prune()).containsExactly(later, good);
         assertThat(readCluster()
-                        .findLossOfNewestBackup("/prod")
+                        .findOpenLoss("/prod")
                         .orElseThrow()
                         .listChoices()
                         .getFirst())
@@ -324,21 +330,21 @@ class BackupLossesTest {
                         .run(() -> refusal.formatHintForInput("prod/latest")))
                 .contains("`runbook apply restore -y -e snapshot=" + store.url() + "/" + good.baseName()
                         + " -e until=60`");
-        var log = StoredLog.read(store, Optional.empty(), SampleBackups.NOW);
-        assertThat(log.findLastPieceAfter(log.backups().getLast())).contains(lost);
-        assertThat(log.isLost(lost, log.backups().getLast())).isTrue();
+        var log = new StoreSource(store, Optional.empty(), SampleBackups.NOW).readOwnLog();
+        assertThat(log.points().findEndOfLogAfter(readCluster().backups().getLast()))
+                .contains(lost.toEndOfLog(true));
     }
 
     @Test
     void findsLossOfLoggedWritesAfterClusterHasPassedTheirRevision() throws Exception {
         var piece = ship(backUp(GOOD), 60);
-        var before = StoredLog.read(store, Optional.empty(), SampleBackups.NOW);
-        var good = before.backups().getFirst();
-        assertThat(before.isLost(piece, good)).isFalse();
-        before.recordDivergence(store, piece.history());
+        var before = new StoreSource(store, Optional.empty(), SampleBackups.NOW).readOwnLog();
+        var good = readCluster().backups().getFirst();
+        assertThat(before.points().findEndOfLogAfter(good)).contains(piece.toEndOfLog(false));
+        before.putMarker(store, RecoverablePoints.nameDivergence(piece.history()));
 
-        var log = StoredLog.read(store, Optional.empty(), SampleBackups.NOW);
-        assertThat(log.isLost(piece, good)).isTrue();
+        var log = new StoreSource(store, Optional.empty(), SampleBackups.NOW).readOwnLog();
+        assertThat(log.points().findEndOfLogAfter(good)).contains(piece.toEndOfLog(true));
         readsLog = true;
         backUp(GOOD.at(70, 10L, 50L, 70L));
         assertThat(listOpenLosses()).extracting(Backup::name).containsExactly(good.name());
@@ -353,11 +359,12 @@ class BackupLossesTest {
         backUp(overtaken);
         assertThat(listOpenLosses()).isEmpty();
 
-        StoredLog.read(store, Optional.empty(), SampleBackups.NOW).recordDivergence(store, piece.history());
+        new StoreSource(store, Optional.empty(), SampleBackups.NOW)
+                .readOwnLog()
+                .putMarker(store, RecoverablePoints.nameDivergence(piece.history()));
         backUp(overtaken);
         assertThat(listOpenLosses()).extracting(Backup::name).containsExactly(good);
-        assertThat(readCluster().findLossOfNewestBackup("").orElseThrow().logged())
-                .containsEntry(good.baseName(), 60L);
+        assertThat(readCluster().findOpenLoss("").orElseThrow().logged()).containsEntry(good.baseName(), 60L);
 
         accept();
         for (int backup = 0; backup < 2; backup++) {
@@ -369,7 +376,7 @@ class BackupLossesTest {
     /** Begins a history with a backup. */
     private LogPiece ship(BackupName base, long revision) throws IOException {
         var piece = new LogPiece(
-                new LogPiece.History(base.taken(), GOOD.id),
+                new LogPiece.History(base.taken(), ClusterId.parse(GOOD.id)),
                 new LogPiece.Position(base.revision(), 0),
                 new LogPiece.Position(revision, 0),
                 revision,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.runbook.etcd.backup.BackupCheckResult;
 import dev.runbook.etcd.backup.BackupName;
+import dev.runbook.etcd.backup.StreamDigest;
 import dev.runbook.etcd.backup.catalog.Backup;
 import dev.runbook.etcd.backup.catalog.BackupLocation;
 import dev.runbook.etcd.backup.catalog.BackupVerifier;
@@ -13,10 +14,15 @@ import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.backup.store.ObjectUpload;
 import dev.runbook.etcd.backup.store.StoredObject;
 import dev.runbook.etcd.backup.store.directory.FileSystemBackupStore;
+import dev.runbook.etcd.core.identity.ClusterId;
+import dev.runbook.etcd.history.select.ClusterBackups;
+import dev.runbook.etcd.history.select.LogPiece;
 import dev.runbook.etcd.history.select.RetentionInterval;
 import dev.runbook.etcd.history.select.RetentionPolicy;
+import dev.runbook.etcd.history.select.SideEvidence;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -69,7 +75,7 @@ class BackupPrunerTest {
         }
         assertThat(prune(store)).isEmpty();
         assertThat(store.list(OLD.baseName())).isEmpty();
-        assertThat(readCluster().findNewestCompleteBackup().map(Backup::name)).contains(NEW);
+        assertThat(readCluster().findNewestComplete().map(Backup::name)).contains(NEW);
     }
 
     @Test
@@ -115,18 +121,16 @@ class BackupPrunerTest {
         assertThat(readCluster().removed()).isEmpty();
     }
 
-    private ClusterBackupCatalog readCluster() throws IOException {
-        return BackupCatalog.read(store, Optional.empty(), SampleBackups.NOW)
+    private ClusterBackups readCluster() throws IOException {
+        return new StoreSource(store, Optional.empty(), SampleBackups.NOW)
+                .readCatalog()
                 .clusters()
                 .getFirst();
     }
 
     private void recordPassedCheck(BackupName name, BackupCheckResult.CheckLevel kind, Instant at) throws IOException {
-        var backup = BackupFinder.findBackup(
-                        store,
-                        new BackupLocation.BackupSelector.BackupNameSelector(name, "db"),
-                        Optional.empty(),
-                        SampleBackups.NOW)
+        var backup = new BackupFinder(new StoreSource(store, Optional.empty(), SampleBackups.NOW), SideEvidence.NONE)
+                .find(new BackupLocation.BackupSelector.BackupNameSelector(name, "db"))
                 .backup();
         BackupVerifier.saveCheckResult(
                 store,
@@ -137,20 +141,9 @@ class BackupPrunerTest {
 
     /** Prunes the backup store, and returns a message for each object that the store refused to delete. */
     private static List<String> prune(BackupStore store) throws IOException {
-        var cluster = BackupCatalog.read(store, Optional.empty(), SampleBackups.NOW)
-                .clusters()
-                .getFirst();
-        var pruning = new BackupPruner(cluster);
-        var retained = new java.util.ArrayList<String>();
-        for (var decision : pruning.decideWhichBackupsToKeep(LAST_ONE, NOW)) {
-            if (!decision.kept()) {
-                retained.addAll(pruning.deleteBackup(store, decision.backup()));
-            }
-        }
-        for (var leftover : pruning.findBackupsWithObsoleteCheckResults()) {
-            retained.addAll(pruning.deleteBackup(store, leftover));
-        }
-        return retained;
+        return Pruning.run(store, LAST_ONE, NOW.plusSeconds(2)).stream()
+                .flatMap(result -> result.refusals().stream())
+                .toList();
     }
 
     /** A store that refuses to delete selected objects. */
@@ -188,5 +181,24 @@ class BackupPrunerTest {
         public void close() {
             store.close();
         }
+    }
+
+    /** Without a backup, nothing shows that the pieces are signed, so a forged large piece could replace the real ones. */
+    @Test
+    void keepsLogOfClusterWhoseBackupsAreAllDeleted() throws Exception {
+        recordPassedCheck(NEW, BackupCheckResult.CheckLevel.VERIFIED, NOW);
+        Pruning.delete(store, readCluster(), readCluster().backups().getFirst());
+        var history = new LogPiece.History(NEW.taken(), new ClusterId(1));
+        var hash = LogPiece.abbreviateHash(StreamDigest.of(new byte[1]));
+        for (long last : List.of(2L, 4L)) {
+            var piece = new LogPiece(
+                    history, new LogPiece.Position(0, 0), new LogPiece.Position(last, 0), last, NOW, 1, hash, true);
+            store.put(piece.name(), "\0signature".getBytes(StandardCharsets.US_ASCII));
+        }
+
+        prune(store);
+
+        assertThat(readCluster().backups()).isEmpty();
+        assertThat(store.list(LogPiece.DIRECTORY)).hasSize(2);
     }
 }

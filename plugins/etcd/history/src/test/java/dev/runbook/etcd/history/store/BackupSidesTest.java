@@ -13,8 +13,13 @@ import dev.runbook.etcd.cluster.lineage.CurrentCluster;
 import dev.runbook.etcd.cluster.lineage.Lineage;
 import dev.runbook.etcd.cluster.lineage.ObservedMember;
 import dev.runbook.etcd.core.copies.DataFingerprint;
+import dev.runbook.etcd.history.select.BackupContinuity;
+import dev.runbook.etcd.history.select.BackupRetention;
+import dev.runbook.etcd.history.select.BackupSides;
+import dev.runbook.etcd.history.select.ClusterBackups;
 import dev.runbook.etcd.history.select.RetentionInterval;
 import dev.runbook.etcd.history.select.RetentionPolicy;
+import dev.runbook.etcd.history.select.SideEvidence;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -92,6 +97,7 @@ class BackupSidesTest {
                 Optional.empty(),
                 Optional.of(List.of()),
                 Optional.of(side),
+                Optional.empty(),
                 Optional.empty());
         samples.publish(SampleBackups.manifest(
                 name, samples.put(name.baseName() + ".db.zst", new byte[1], List.of()), content));
@@ -100,10 +106,12 @@ class BackupSidesTest {
 
     /** Resolves {@code latest} in both ways, which must agree. */
     private String findLatest(SideEvidence evidence) throws IOException {
-        var found = BackupFinder.findBackup(
-                        store, new LatestBackupSelector(false), Optional.empty(), SampleBackups.NOW, evidence)
+        var found = new BackupFinder(new StoreSource(store, Optional.empty(), SampleBackups.NOW), evidence)
+                .find(new LatestBackupSelector(false))
                 .backup();
-        assertThat(BackupFinder.listRestorableBackups(store, Optional.empty(), SampleBackups.NOW, evidence, _ -> {}))
+        assertThat(new BackupFinder(new StoreSource(store, Optional.empty(), SampleBackups.NOW), evidence)
+                        .findBases()
+                        .backups())
                 .first()
                 .isEqualTo(found);
         return found.name().baseName();
@@ -118,17 +126,18 @@ class BackupSidesTest {
         };
     }
 
-    private ClusterBackupCatalog readCluster() throws IOException {
-        return BackupCatalog.read(store, Optional.empty(), SampleBackups.NOW)
+    private ClusterBackups readCluster() throws IOException {
+        return new StoreSource(store, Optional.empty(), SampleBackups.NOW)
+                .readCatalog()
                 .clusters()
                 .getFirst();
     }
 
     private List<String> listKept(int last) throws IOException {
         var policy = new RetentionPolicy(Map.of(RetentionInterval.LAST, last), Optional.empty(), Optional.empty());
-        return new BackupPruner(readCluster())
-                .decideWhichBackupsToKeep(policy, SampleBackups.NOW).stream()
-                        .filter(BackupPruner.PruneDecision::kept)
+        return new BackupRetention(policy, List.of(), SampleBackups.NOW)
+                .decide(readCluster()).stream()
+                        .filter(BackupRetention.Decision::kept)
                         .map(it -> it.backup().name().baseName())
                         .toList();
     }
@@ -153,7 +162,7 @@ class BackupSidesTest {
         var restored = add(1, "a", NEW, RESTORE);
         add(2, "b", OLD);
         assertThat(findLatest(SideEvidence.NONE)).isEqualTo(restored);
-        assertThat(readCluster().findNewestCompleteBackup().orElseThrow().name().baseName())
+        assertThat(readCluster().findNewestComplete().orElseThrow().name().baseName())
                 .isEqualTo(restored);
     }
 
@@ -162,7 +171,7 @@ class BackupSidesTest {
         var returned = add(1, "b", OLD, RESTORE);
         assertThatThrownBy(() -> findLatest(SideEvidence.NONE))
                 .hasMessageContainingAll("no complete backup of the current", returned);
-        assertThat(readCluster().findNewestCompleteBackup()).isEmpty();
+        assertThat(readCluster().findNewestComplete()).isEmpty();
     }
 
     @Test

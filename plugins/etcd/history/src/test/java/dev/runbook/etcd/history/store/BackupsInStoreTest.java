@@ -16,6 +16,7 @@ import dev.runbook.etcd.backup.catalog.BackupVerifier;
 import dev.runbook.etcd.backup.catalog.IntegrityStatus;
 import dev.runbook.etcd.backup.store.directory.FileSystemBackupStore;
 import dev.runbook.etcd.core.snapshot.SampleSnapshots;
+import dev.runbook.etcd.history.select.SideEvidence;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -112,11 +113,12 @@ class BackupsInStoreTest {
         samples.putSnapshot(NEW.withRevision(NEW.revision() + 1));
         assertThat(find(new BackupSelector.BackupNameSelector(planned, "db")).name())
                 .isEqualTo(NEW);
-        var cluster = BackupCatalog.read(store, Optional.empty(), NEW.taken())
+        var cluster = new StoreSource(store, Optional.empty(), NEW.taken())
+                .readCatalog()
                 .clusters()
                 .getFirst();
 
-        new BackupPruner(cluster).deleteBackup(store, cluster.backups().getFirst());
+        Pruning.delete(store, cluster, cluster.backups().getFirst());
 
         assertThat(store.list("")).isEqualTo(complete);
     }
@@ -155,8 +157,8 @@ class BackupsInStoreTest {
         assertThat(check.passed()).isTrue();
 
         assertThat(find(new BackupSelector.LatestBackupSelector(false)).name()).isEqualTo(NEW);
-        var found = BackupFinder.findBackup(
-                store, new BackupSelector.LatestBackupSelector(true), Optional.empty(), SampleBackups.NOW);
+        var found = new BackupFinder(new StoreSource(store, Optional.empty(), SampleBackups.NOW), SideEvidence.NONE)
+                .find(new BackupSelector.LatestBackupSelector(true));
         assertThat(found.backup().name()).isEqualTo(OLD);
         assertThat(found.notes())
                 .containsExactly("skipped the newer backup " + NEW.baseName() + ": the backup has never been verified");
@@ -174,7 +176,8 @@ class BackupsInStoreTest {
         assertThat(verify(find(new BackupSelector.LatestBackupSelector(false))).passed())
                 .isFalse();
         assertThat(find(new BackupSelector.LatestBackupSelector(false)).name()).isEqualTo(OLD);
-        assertThat(BackupCatalog.read(store, Optional.empty(), SampleBackups.NOW)
+        assertThat(new StoreSource(store, Optional.empty(), SampleBackups.NOW)
+                        .readCatalog()
                         .clusters()
                         .getFirst()
                         .backups())
@@ -205,7 +208,8 @@ class BackupsInStoreTest {
         samples.addFiles(filesOnly);
         samples.publish("README", new byte[0]);
 
-        assertThat(BackupCatalog.read(store, Optional.empty(), SampleBackups.NOW)
+        assertThat(new StoreSource(store, Optional.empty(), SampleBackups.NOW)
+                        .readCatalog()
                         .clusters()
                         .getFirst()
                         .backups())
@@ -222,7 +226,8 @@ class BackupsInStoreTest {
     }
 
     private Backup find(BackupSelector choice) throws IOException {
-        return BackupFinder.findBackup(store, choice, Optional.empty(), SampleBackups.NOW)
+        return new BackupFinder(new StoreSource(store, Optional.empty(), SampleBackups.NOW), SideEvidence.NONE)
+                .find(choice)
                 .backup();
     }
 

@@ -9,14 +9,17 @@ import dev.runbook.etcd.backup.catalog.Backup;
 import dev.runbook.etcd.backup.catalog.BackupLocation;
 import dev.runbook.etcd.backup.catalog.BackupVerifier;
 import dev.runbook.etcd.backup.store.directory.FileSystemBackupStore;
+import dev.runbook.etcd.history.select.BackupRetention;
+import dev.runbook.etcd.history.select.ClusterBackups;
 import dev.runbook.etcd.history.select.RetentionInterval;
 import dev.runbook.etcd.history.select.RetentionPolicy;
+import dev.runbook.etcd.history.select.SideEvidence;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -45,15 +48,13 @@ class FutureDatedBackupTest {
     @Test
     void ignoresFutureDatedBackupWhenSelectingLatestOrListingRestorableBackups() throws Exception {
         add(REAL, REAL.taken());
-        var notes = new ArrayList<String>();
+        var bases = new BackupFinder(new StoreSource(store, Optional.empty(), NOW), SideEvidence.NONE).findBases();
 
-        var found = BackupFinder.findBackup(store, LATEST, Optional.empty(), NOW);
+        var found = new BackupFinder(new StoreSource(store, Optional.empty(), NOW), SideEvidence.NONE).find(LATEST);
 
         assertThat(found.backup().name()).isEqualTo(REAL);
-        assertThat(BackupFinder.listRestorableBackups(store, Optional.empty(), NOW, SideEvidence.NONE, notes::add))
-                .map(Backup::name)
-                .containsExactly(REAL);
-        assertThat(notes)
+        assertThat(bases.backups()).map(Backup::name).containsExactly(REAL);
+        assertThat(bases.notes())
                 .isEqualTo(found.notes())
                 .singleElement()
                 .asString()
@@ -66,23 +67,27 @@ class FutureDatedBackupTest {
         var later = FUTURE.taken().plusSeconds(60);
         var lastOne = new RetentionPolicy(Map.of(RetentionInterval.LAST, 1), Optional.empty(), Optional.empty());
 
-        assertThat(BackupFinder.findBackup(store, LATEST, Optional.empty(), later)
+        assertThat(new BackupFinder(new StoreSource(store, Optional.empty(), later), SideEvidence.NONE)
+                        .find(LATEST)
                         .backup()
                         .name())
                 .isEqualTo(REAL);
-        assertThat(new BackupPruner(readCluster(later)).decideWhichBackupsToKeep(lastOne, later))
-                .allMatch(BackupPruner.PruneDecision::kept);
+        assertThat(new BackupRetention(lastOne, List.of(), later).decide(readCluster(later)))
+                .allMatch(BackupRetention.Decision::kept);
 
         add(new BackupName("prod", later, 300, ""), later);
-        assertThat(readCluster(later).listFutureDatedBackups())
+        assertThat(readCluster(later).listFutureDated())
                 .as("once a newer backup exists")
                 .isEmpty();
     }
 
     @Test
     void toleratesBackupTimestampSlightlyInTheFuture() throws Exception {
-        assertThat(BackupFinder.findBackup(
-                                store, LATEST, Optional.empty(), FUTURE.taken().minusSeconds(60))
+        assertThat(new BackupFinder(
+                                new StoreSource(
+                                        store, Optional.empty(), FUTURE.taken().minusSeconds(60)),
+                                SideEvidence.NONE)
+                        .find(LATEST)
                         .backup()
                         .name())
                 .isEqualTo(FUTURE);
@@ -90,7 +95,8 @@ class FutureDatedBackupTest {
 
     @Test
     void includesControllerTimeInErrorWhenAllBackupTimestampsAreInTheFuture() {
-        assertThatThrownBy(() -> BackupFinder.findBackup(store, LATEST, Optional.empty(), NOW))
+        assertThatThrownBy(() ->
+                        new BackupFinder(new StoreSource(store, Optional.empty(), NOW), SideEvidence.NONE).find(LATEST))
                 .hasMessageContaining("The current time on the controller is " + NOW);
     }
 
@@ -99,7 +105,9 @@ class FutureDatedBackupTest {
         add(REAL, REAL.taken());
         BackupVerifier.saveCheckResult(
                 store,
-                BackupFinder.findBackup(store, LATEST, Optional.empty(), NOW).backup(),
+                new BackupFinder(new StoreSource(store, Optional.empty(), NOW), SideEvidence.NONE)
+                        .find(LATEST)
+                        .backup(),
                 new BackupCheckResult(
                         1,
                         REAL.baseName(),
@@ -110,15 +118,19 @@ class FutureDatedBackupTest {
                         Optional.empty(),
                         Optional.empty()));
 
-        assertThat(readCluster(NOW).listCheckResults()).isEmpty();
-        assertThat(BackupCatalog.read(store, Optional.empty(), NOW).ignoredChecks())
+        assertThat(readCluster(NOW).streamChecks(BackupCheckResult.CheckLevel.VERIFIED))
+                .isEmpty();
+        assertThat(new StoreSource(store, Optional.empty(), NOW).readCatalog().ignoredChecks())
                 .singleElement()
                 .asString()
                 .contains("timestamp is in the future");
     }
 
-    private ClusterBackupCatalog readCluster(Instant now) throws IOException {
-        return BackupCatalog.read(store, Optional.empty(), now).clusters().getFirst();
+    private ClusterBackups readCluster(Instant now) throws IOException {
+        return new StoreSource(store, Optional.empty(), now)
+                .readCatalog()
+                .clusters()
+                .getFirst();
     }
 
     private void add(BackupName name, Instant stored) throws Exception {

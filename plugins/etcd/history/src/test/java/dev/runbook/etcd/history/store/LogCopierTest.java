@@ -5,13 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.etcd.backup.BackupName;
 import dev.runbook.etcd.backup.StreamDigest;
+import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.backup.store.StoredObject;
 import dev.runbook.etcd.backup.store.directory.FileSystemBackupStore;
+import dev.runbook.etcd.core.identity.ClusterId;
+import dev.runbook.etcd.history.select.LogPiece;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,7 +36,7 @@ class LogCopierTest {
         var digest = new StreamDigest();
         digest.wrapStream(OutputStream.nullOutputStream()).write(content);
         var piece = new LogPiece(
-                new LogPiece.History(NAME.taken(), "1"),
+                new LogPiece.History(NAME.taken(), new ClusterId(1)),
                 new LogPiece.Position(first - 1, 0),
                 new LogPiece.Position(last, 0),
                 last,
@@ -43,9 +48,28 @@ class LogCopierTest {
         return piece;
     }
 
-    private LogCopier createCopier() throws IOException {
-        var log = StoredLog.read(open("prod"), Optional.empty(), SampleBackups.NOW);
-        return new LogCopier(open("prod"), open("second"), log, Optional.empty());
+    /** A copy of the pieces that a store had when this object was created. */
+    private record Copy(StoreCopier copier, StoredLog log, List<LogPiece> pieces) {
+        boolean hasUnencryptedPiece() {
+            return copier.findUnencrypted(new StoreContents(List.of(), new LinkedHashMap<>(Map.of(log, pieces))))
+                    .isPresent();
+        }
+
+        StoreCopier.Result copy() throws IOException {
+            return copier.copy(log, pieces);
+        }
+    }
+
+    private Copy createCopier() throws IOException {
+        return createCopier(open("prod"));
+    }
+
+    private Copy createCopier(BackupStore source) throws IOException {
+        var log = new StoreSource(source, Optional.empty(), SampleBackups.NOW).readOwnLog();
+        return new Copy(
+                new StoreCopier(source, open("second"), (_, _, _) -> {}),
+                log,
+                log.points().listHistories().getFirst());
     }
 
     @Test
@@ -53,11 +77,11 @@ class LogCopierTest {
         var first = add(1, 2, true);
         open("prod").put("log/missing-keys-5", new byte[0]);
         assertThat(createCopier().hasUnencryptedPiece()).isFalse();
-        assertThat(createCopier().copy().pieces()).isOne();
+        assertThat(createCopier().copy().objects()).isOne();
         add(3, 4, false);
 
         assertThat(createCopier().hasUnencryptedPiece()).isTrue();
-        assertThat(createCopier().copy().pieces()).isOne();
+        assertThat(createCopier().copy().objects()).isOne();
         assertThat(createCopier().hasUnencryptedPiece()).isFalse();
         assertThat(open("second").list(""))
                 .extracting(StoredObject::name)
@@ -93,9 +117,7 @@ class LogCopierTest {
                     piece.name(), Files.readAllBytes(directory.resolve("prod").resolve(piece.name())));
         }
         source.unreadable.add(pieces.get(1).name());
-        var log = StoredLog.read(source, Optional.empty(), SampleBackups.NOW);
-
-        var result = new LogCopier(source, open("second"), log, Optional.empty()).copy();
+        var result = createCopier(source).copy();
 
         assertThat(result.failures())
                 .singleElement()

@@ -12,6 +12,7 @@ import dev.runbook.etcd.backup.catalog.BackupLocation;
 import dev.runbook.etcd.backup.catalog.BackupVerifier;
 import dev.runbook.etcd.backup.store.directory.FileSystemBackupStore;
 import dev.runbook.etcd.core.snapshot.SampleSnapshots;
+import dev.runbook.etcd.history.select.SideEvidence;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -44,7 +45,7 @@ class TamperedBackupTest {
         samples.add(NAME);
         samples.publish(samples.putFiles(NAME, "cp2", "the CA", true));
 
-        assertThat(newFetcher().fetchHostArchives(backup())).containsOnlyKeys("cp1", "cp2");
+        assertThat(newFetcher().fetchHostFiles(backup())).containsOnlyKeys("cp1", "cp2");
     }
 
     @Test
@@ -110,7 +111,7 @@ class TamperedBackupTest {
 
         assertThatThrownBy(() -> newFetcher().fetchSnapshotIntoMemory(backup()))
                 .hasMessageContaining("does not fit in memory");
-        assertThatThrownBy(() -> newFetcher().fetchHostArchives(backup())).hasMessageContaining("exceeds 128 MiB");
+        assertThatThrownBy(() -> newFetcher().fetchHostFiles(backup())).hasMessageContaining("exceeds 128 MiB");
     }
 
     private void publishEdited(BackupManifest manifest, String text, String replacement) throws IOException {
@@ -126,15 +127,12 @@ class TamperedBackupTest {
                 .verify(backup(), directory);
         assertThat(check.passed()).as(check.result()).isFalse();
         assertThat(check.result()).contains(reason);
-        assertThatThrownBy(() -> newFetcher().fetchHostArchives(backup())).hasMessageContaining(reason);
+        assertThatThrownBy(() -> newFetcher().fetchHostFiles(backup())).hasMessageContaining(reason);
     }
 
     private Backup backup() throws IOException {
-        return BackupFinder.findBackup(
-                        store,
-                        new BackupLocation.BackupSelector.BackupNameSelector(NAME, "db"),
-                        Optional.empty(),
-                        SampleBackups.NOW)
+        return new BackupFinder(new StoreSource(store, Optional.empty(), SampleBackups.NOW), SideEvidence.NONE)
+                .find(new BackupLocation.BackupSelector.BackupNameSelector(NAME, "db"))
                 .backup();
     }
 

@@ -16,8 +16,10 @@ import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.backup.store.ObjectUpload;
 import dev.runbook.etcd.backup.store.StoredObject;
 import dev.runbook.etcd.backup.store.directory.FileSystemBackupStore;
+import dev.runbook.etcd.history.select.BackupRetention;
 import dev.runbook.etcd.history.select.RetentionInterval;
 import dev.runbook.etcd.history.select.RetentionPolicy;
+import dev.runbook.etcd.history.select.SideEvidence;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -41,19 +43,24 @@ class UnreadableBackupTest {
     @Test
     void keepsOldUnreadableBackupAndUsesTheOthers() throws Exception {
         var store = createStore(OLD);
-        var cluster =
-                BackupCatalog.read(store, Optional.empty(), NOW).clusters().getFirst();
+        var cluster = new StoreSource(store, Optional.empty(), NOW)
+                .readCatalog()
+                .clusters()
+                .getFirst();
 
         assertThat(cluster.backups().getLast().findProblem().orElseThrow())
                 .contains("InvalidObjectState", "restore it");
-        assertThat(new BackupPruner(cluster)
-                        .decideWhichBackupsToKeep(
+        assertThat(new BackupRetention(
                                 new RetentionPolicy(
                                         Map.of(RetentionInterval.LAST, 1), Optional.empty(), Optional.empty()),
-                                NOW))
-                .map(BackupPruner.PruneDecision::kept)
+                                List.of(),
+                                NOW)
+                        .decide(cluster))
+                .map(BackupRetention.Decision::kept)
                 .containsExactly(true, false, true);
-        assertThat(BackupFinder.listRestorableBackups(store, Optional.empty(), NOW, SideEvidence.NONE, _ -> {}))
+        assertThat(new BackupFinder(new StoreSource(store, Optional.empty(), NOW), SideEvidence.NONE)
+                        .findBases()
+                        .backups())
                 .map(Backup::name)
                 .containsExactly(NEW, MIDDLE);
     }
@@ -62,12 +69,14 @@ class UnreadableBackupTest {
     void asksBeforeLatestSkipsUnreadableBackup() throws Exception {
         var store = createStore(NEW);
 
-        assertThatThrownBy(() -> BackupFinder.findBackup(store, LATEST, Optional.empty(), NOW))
+        assertThatThrownBy(() ->
+                        new BackupFinder(new StoreSource(store, Optional.empty(), NOW), SideEvidence.NONE).find(LATEST))
                 .isInstanceOfSatisfying(
                         BackupException.class,
                         refusal -> assertThat(refusal.hint()).contains(MIDDLE.baseName()));
-        assertThatThrownBy(() ->
-                        BackupFinder.listRestorableBackups(store, Optional.empty(), NOW, SideEvidence.NONE, _ -> {}))
+        assertThatThrownBy(() -> new BackupFinder(new StoreSource(store, Optional.empty(), NOW), SideEvidence.NONE)
+                        .findBases()
+                        .backups())
                 .hasMessageContaining(NEW.baseName() + " cannot be read");
         var agreeing = new SideEvidence() {
             @Override
@@ -75,7 +84,8 @@ class UnreadableBackupTest {
                 return true;
             }
         };
-        assertThat(BackupFinder.findBackup(store, LATEST, Optional.empty(), NOW, agreeing)
+        assertThat(new BackupFinder(new StoreSource(store, Optional.empty(), NOW), agreeing)
+                        .find(LATEST)
                         .backup()
                         .name())
                 .isEqualTo(MIDDLE);
@@ -84,7 +94,8 @@ class UnreadableBackupTest {
     @Test
     void doesNotReportUnreadableBackupAsDamaged() throws Exception {
         var store = createStore(NEW);
-        var backup = BackupCatalog.read(store, Optional.empty(), NOW)
+        var backup = new StoreSource(store, Optional.empty(), NOW)
+                .readCatalog()
                 .clusters()
                 .getFirst()
                 .backups()

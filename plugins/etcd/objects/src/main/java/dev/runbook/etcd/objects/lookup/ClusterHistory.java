@@ -11,11 +11,14 @@ import dev.runbook.etcd.core.history.RecoveryTarget;
 import dev.runbook.etcd.core.history.ReplayWindow;
 import dev.runbook.etcd.core.history.SelectedChanges;
 import dev.runbook.etcd.core.snapshot.KeyspaceView;
-import dev.runbook.etcd.history.archive.ArchivedFile;
 import dev.runbook.etcd.history.archive.ClusterArchive;
-import dev.runbook.etcd.history.archive.Timeline;
+import dev.runbook.etcd.history.replay.BackupWindow;
+import dev.runbook.etcd.history.select.ArchivePoints;
+import dev.runbook.etcd.history.select.ArchivedFile;
+import dev.runbook.etcd.history.source.ChangeId;
 import dev.runbook.etcd.history.source.HistoryCache;
 import dev.runbook.etcd.history.source.LiveHistory;
+import dev.runbook.etcd.history.source.TimelineReader;
 import dev.runbook.etcd.objects.history.ChangeGroup;
 import dev.runbook.etcd.objects.history.ObjectChange;
 import dev.runbook.etcd.objects.search.SnapshotHistory;
@@ -83,23 +86,12 @@ public final class ClusterHistory {
         kept = new KeptChanges(keptDirectory, name, notes);
         changes = complete(live);
         keepEndangeredValues();
-        // A cluster that was erased repeats its ID.
-        var current = archive.timelines().stream()
-                .filter(timeline -> timeline.clusterId() == history.clusterId().value()
-                        && timeline.standing() != Timeline.Standing.OBSOLETE)
-                .max(Comparator.comparing(ClusterHistory::findLastWrite));
+        var current = new ArchivePoints(archive.timelines(), notes).findContinuedBy(history.clusterId());
         for (var timeline : archive.timelines()) {
             boolean isCurrent = current.equals(Optional.of(timeline));
             archives.add(
                     isCurrent ? 0 : archives.size(), new TimelineReader(archive, timeline, isCurrent, cache, notes));
         }
-    }
-
-    private static Instant findLastWrite(Timeline timeline) {
-        return timeline.segments().stream()
-                .map(ArchivedFile.Segment::modified)
-                .max(Comparator.naturalOrder())
-                .orElse(Instant.MIN);
     }
 
     private CompletedHistory complete(ChangeHistory history) throws IOException, InvalidSnapshotException {
@@ -290,12 +282,7 @@ public final class ClusterHistory {
 
     /** Returns whether a history starts before the change with a revision, or before a time. */
     public static boolean startsBefore(ChangeHistory history, RecoveryTarget target) {
-        return switch (target) {
-            case RecoveryTarget.Revision(var number) -> history.firstRevision() < number;
-            case RecoveryTarget.Time(var time) ->
-                history.firstTime().filter(time::isAfter).isPresent();
-            case RecoveryTarget.Latest _, RecoveryTarget.TimeWithoutOffset _ -> true;
-        };
+        return target.isAfter(history.firstRevision(), history.firstTime().orElse(Instant.MAX));
     }
 
     /** Adds the changes around the last deletion of a matching key, if the log has no such deletion. */

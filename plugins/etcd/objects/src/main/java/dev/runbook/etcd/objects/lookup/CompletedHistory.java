@@ -8,6 +8,7 @@ import dev.runbook.etcd.core.history.LoggedChange;
 import dev.runbook.etcd.core.history.ObjectState;
 import dev.runbook.etcd.core.objects.RegistryKey;
 import dev.runbook.etcd.core.snapshot.KeyspaceView;
+import dev.runbook.etcd.history.source.ChangeId;
 import dev.runbook.etcd.objects.search.SnapshotHistory;
 import java.io.IOException;
 import java.lang.foreign.Arena;

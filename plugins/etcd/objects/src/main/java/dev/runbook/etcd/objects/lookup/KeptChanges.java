@@ -7,6 +7,7 @@ import dev.runbook.etcd.core.history.ChangeFile;
 import dev.runbook.etcd.core.history.LogClock;
 import dev.runbook.etcd.core.history.LoggedChange;
 import dev.runbook.etcd.core.history.SelectedChanges;
+import dev.runbook.etcd.history.source.ChangeId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -113,23 +113,17 @@ public final class SnapshotHistory implements AutoCloseable {
             return;
         }
         var location = BackupLocation.parse(source);
-        var store = access.openStore(location.store());
-        stores.add(store);
-        var fetcher = access.createFetcher(store, notes);
-        findBackups(store, location.choice(), access).stream()
-                .filter(Backup::hasCompleteSnapshot)
-                .forEach(backup -> snapshots.add(TimestampedSnapshot.of(backup, location.store(), fetcher)));
-    }
-
-    private List<Backup> findBackups(BackupStore store, BackupLocation.BackupSelector choice, BackupAccess access)
-            throws IOException {
-        var signers = access.readAllowedSigners();
-        if (choice.equals(new BackupLocation.BackupSelector.LatestBackupSelector(false))) {
-            return BackupFinder.listRestorableBackups(store, signers, Instant.now(), access, notes);
-        }
-        var found = BackupFinder.findBackup(store, choice, signers, Instant.now(), access);
+        var opened = access.openSource(location.store(), Instant.now());
+        stores.add(opened.store());
+        var fetcher = access.createFetcher(opened.store(), notes);
+        var finder = new BackupFinder(opened, access);
+        boolean isStore = location.choice().equals(new BackupLocation.BackupSelector.LatestBackupSelector(false));
+        var found = isStore ? finder.findBases() : finder.find(location.choice());
         found.notes().forEach(notes);
-        return List.of(found.backup());
+        (isStore ? found.backups() : List.of(found.backup()))
+                .stream()
+                        .filter(Backup::hasCompleteSnapshot)
+                        .forEach(backup -> snapshots.add(TimestampedSnapshot.of(backup, location.store(), fetcher)));
     }
 
     /** Returns the index entries of all objects in a snapshot, sorted by key. */

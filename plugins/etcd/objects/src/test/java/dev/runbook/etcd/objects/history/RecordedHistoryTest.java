@@ -14,8 +14,9 @@ import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.lineage.CurrentCluster;
 import dev.runbook.etcd.core.client.LocalEtcd;
 import dev.runbook.etcd.core.history.InferredHistory;
+import dev.runbook.etcd.core.history.LogOrigin;
+import dev.runbook.etcd.core.history.LogSource;
 import dev.runbook.etcd.core.history.LoggedChange;
-import dev.runbook.etcd.core.history.MemberLog;
 import dev.runbook.etcd.core.history.RecoveryTarget;
 import dev.runbook.etcd.core.history.ReplayWindow;
 import dev.runbook.etcd.core.history.ReplayWindowFinder;
@@ -42,7 +43,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -401,14 +401,8 @@ class RecordedHistoryTest {
     private static ReplayWindow findWindow(SnapshotFile base, WriteAheadLog log) throws Exception {
         return ReplayWindowFinder.find(
                 base.read(),
-                List.of(new MemberLog(
-                        "host",
-                        "wal",
-                        Optional.empty(),
-                        log.memberId(),
-                        log.clusterId(),
-                        OptionalLong.empty(),
-                        _ -> log)),
+                List.of(LogSource.of(
+                        new LogOrigin.OnHost(LogOrigin.Kind.MEMBER, "host", "wal"), Optional.empty(), log)),
                 1);
     }
 

@@ -8,7 +8,7 @@ import dev.runbook.etcd.cluster.facts.NewControlPlaneFacts;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
-import dev.runbook.etcd.cluster.snapshot.BackupResolver;
+import dev.runbook.etcd.history.store.BackupDownloadCache;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,8 +56,9 @@ public final class RetireEncryptionKeysStep extends ControlPlaneStep<RetireEncry
         var backups = new ArrayList<String>();
         for (var store : stores) {
             try {
-                backups.addAll(
-                        BackupResolver.of(server.context().files().remote()).listBackups(store));
+                backups.addAll(BackupDownloadCache.find(server.context().files().remote())
+                        .orElseThrow(() -> new IOException("this command has no access to backup stores"))
+                        .listBackups(store));
             } catch (IOException e) {
                 return StepPlan.PlanningFailure.createFailure(Problem.onCommandLine(
                         "store-access-failed", "cannot list the backups in " + store + ": " + e.getMessage(), ""));

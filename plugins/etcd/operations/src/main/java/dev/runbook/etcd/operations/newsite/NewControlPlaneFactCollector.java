@@ -29,6 +29,7 @@ import dev.runbook.etcd.core.client.PemCertificates;
 import dev.runbook.etcd.core.config.MemberConfigException;
 import dev.runbook.etcd.core.identity.PeerUrl;
 import dev.runbook.etcd.core.store.MvccKeyValue;
+import dev.runbook.etcd.history.store.BackupDownloadCache;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -196,12 +197,12 @@ final class NewControlPlaneFactCollector {
         }
         var store = snapshots.keys(snapshot);
         // A store may have frequent backups from inside the cluster, which lack host files, and occasional full ones.
-        var backups = BackupResolver.of(remote);
-        var earlier = backups.findEarlierHostFiles(snapshot);
+        var stores = BackupDownloadCache.find(remote);
+        var earlier = stores.isPresent() ? stores.get().findEarlierHostFiles(snapshot) : Optional.<Path>empty();
         var old = readConfigTemplates(earlier.orElse(snapshot));
         var template = old.getFirst();
         if (earlier.isPresent()) {
-            var hostFiles = new EarlierHostFilesCheck(backups.describeOrigin(earlier.get()), template);
+            var hostFiles = new EarlierHostFilesCheck(snapshots.describeOrigin(earlier.get()), template);
             problems.addAll(hostFiles.check(hostFiles.readEvidence(store)));
         }
         var names = old.stream().map(host -> host.member().name()).collect(Collectors.toCollection(TreeSet::new));
@@ -275,7 +276,7 @@ final class NewControlPlaneFactCollector {
             throws MemberConfigException, IOException, NodeUnreachableException {
         var usable = new ArrayList<ControlPlaneConfigTemplate>();
         var reasons = new ArrayList<String>();
-        for (var each : BackupResolver.of(remote).readHostArchives(snapshot).entrySet()) {
+        for (var each : BackupResolver.of(remote).readHostFiles(snapshot).entrySet()) {
             var archive = HostFileTarArchive.read(new ByteArrayInputStream(each.getValue()));
             try {
                 usable.add(

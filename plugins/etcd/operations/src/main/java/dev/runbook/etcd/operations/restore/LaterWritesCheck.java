@@ -6,12 +6,13 @@ import dev.runbook.engine.runtime.facts.FactProvider.FactSources;
 import dev.runbook.engine.runtime.facts.FactProvider.UnfulfilledRequestException;
 import dev.runbook.etcd.cluster.datadir.RecoverySource;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
-import dev.runbook.etcd.cluster.snapshot.BackupResolver;
 import dev.runbook.etcd.cluster.snapshot.CachingSnapshotReader;
 import dev.runbook.etcd.cluster.snapshot.SnapshotReader;
+import dev.runbook.etcd.cluster.wal.EndOfLog;
 import dev.runbook.etcd.cluster.wal.RemoteWal;
 import dev.runbook.etcd.core.copies.DataFingerprint;
 import dev.runbook.etcd.core.copies.DataRelation;
+import dev.runbook.etcd.history.store.BackupDownloadCache;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,14 +34,14 @@ record LaterWritesCheck(ClusterFacts cluster, FactSources sources, Path snapshot
                 || !(snapshots.read(snapshot) instanceof SnapshotReader.SnapshotReadResult.ValidSnapshot(var facts))) {
             return;
         }
-        var backups = BackupResolver.of(sources.files().remote());
-        var name = backups.findNameOfLatest(snapshot);
+        var backups = BackupDownloadCache.find(sources.files().remote());
+        var name = backups.flatMap(stores -> stores.findNameOfLatest(snapshot));
         if (name.isEmpty()) {
             return;
         }
-        var location = backups.describeOrigin(snapshot);
+        var location = snapshots.describeOrigin(snapshot);
         try {
-            var end = backups.findEndOfLogAfter(snapshot);
+            var end = backups.orElseThrow().findEndOfLogAfter(snapshot);
             var data = new DataFingerprint(
                     "",
                     facts.revision(),
@@ -74,21 +75,25 @@ record LaterWritesCheck(ClusterFacts cluster, FactSources sources, Path snapshot
         }
     }
 
-    private boolean isOnRunningMember(BackupResolver.EndOfLog end) {
+    private boolean isOnRunningMember(EndOfLog end) {
         return cluster.listServingHosts().stream()
-                .filter(host -> host.memberStatus().orElseThrow().clusterId().equals(end.clusterId()))
+                .filter(host -> host.memberStatus()
+                        .orElseThrow()
+                        .clusterId()
+                        .equals(end.clusterId().toString()))
                 .anyMatch(host ->
                         hasEntry(host.host(), host.member().orElseThrow().walPath(), end));
     }
 
-    private boolean hasEntry(String host, String directory, BackupResolver.EndOfLog end) {
+    private boolean hasEntry(String host, String directory, EndOfLog end) {
         return new RemoteWal(sources.fleet().node(host), directory).findEntry(end) == RemoteWal.Presence.PRESENT;
     }
 
-    private boolean isOnDisk(BackupResolver.EndOfLog end, DataFingerprint backup) {
+    private boolean isOnDisk(EndOfLog end, DataFingerprint backup) {
         return RecoverySource.listDirectories(cluster).stream()
                 .filter(directory -> directory.ownData() && !directory.data().hasUnknownRevision())
-                .filter(directory -> directory.clusterId().equals(end.clusterId()))
+                .filter(directory ->
+                        directory.clusterId().equals(end.clusterId().toString()))
                 .filter(directory -> directory.fingerprint().compareWith(backup) != DataRelation.DIVERGED)
                 .anyMatch(directory ->
                         hasEntry(directory.host(), directory.data().files().walDirectory(), end));

@@ -18,27 +18,25 @@ import dev.runbook.etcd.cluster.facts.PeerUrls;
 import dev.runbook.etcd.cluster.planning.SuggestedCommands;
 import dev.runbook.etcd.cluster.snapshot.BackupResolver;
 import dev.runbook.etcd.cluster.snapshot.CachingSnapshotReader;
-import dev.runbook.etcd.cluster.snapshot.SnapshotReader;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.history.KeyspaceDigest;
 import dev.runbook.etcd.core.history.LogClock;
+import dev.runbook.etcd.core.history.LogOrigin;
 import dev.runbook.etcd.core.history.LoggedChange;
 import dev.runbook.etcd.core.history.RecoveryTarget;
 import dev.runbook.etcd.core.history.ReplayWindow;
-import dev.runbook.etcd.core.history.ReplayWindowFinder;
-import dev.runbook.etcd.core.history.ShippedLog;
 import dev.runbook.etcd.core.history.UnreachablePointException;
-import dev.runbook.etcd.core.identity.ClusterId;
 import dev.runbook.etcd.core.identity.MemberId;
 import dev.runbook.etcd.core.identity.PeerUrl;
 import dev.runbook.etcd.core.store.MvccKeyValue;
-import dev.runbook.etcd.history.archive.ClusterArchive;
+import dev.runbook.etcd.history.replay.ReplayStarts;
 import dev.runbook.etcd.history.source.ClusterLogs;
+import dev.runbook.etcd.history.store.BackupDownloadCache;
+import dev.runbook.etcd.history.store.ShippedLog;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -57,7 +55,7 @@ final class ReplayFactCollector {
     private final CachingSnapshotReader snapshots;
     private final List<String> notes = new ArrayList<>();
     private final List<Problem> problems = new ArrayList<>();
-    private final BackupResolver backups;
+    private final Optional<BackupDownloadCache> stores;
     private Optional<String> image = Optional.empty();
     private boolean isEndedHistory;
 
@@ -66,7 +64,7 @@ final class ReplayFactCollector {
         this.cluster = cluster;
         this.files = files;
         this.snapshots = CachingSnapshotReader.of(files);
-        this.backups = BackupResolver.of(files.remote());
+        this.stores = BackupDownloadCache.find(files.remote());
     }
 
     static ReplayFacts collect(
@@ -117,79 +115,34 @@ final class ReplayFactCollector {
             return prepareReplay(
                     point.snapshot(), point.origin().describe(), point.window(), point.index(), logs.failures());
         }
-        var candidates = new ArrayList<>(listSnapshots(request.snapshot().get(), request.until()));
-        while (true) {
-            try {
-                return replayOnto(candidates, request, logs);
-            } catch (UnreachablePointException e) {
-                candidates.removeFirst();
-                // The time of a backup is that of the controller at the start of its run, so the data is a little
-                // newer. An older backup may also belong to another history that has the point.
-                while (e.reason() != UnreachablePointException.Reason.BEFORE_SNAPSHOT
-                        && !candidates.isEmpty()
-                        && !isShipped(candidates.getFirst().local(), request.until())) {
-                    candidates.removeFirst();
-                }
-                if (candidates.isEmpty()) {
-                    throw e;
-                }
-            }
-        }
+        return new ReplayStarts(snapshots, stores, notes::add)
+                .tryEach(
+                        request.snapshot().get(),
+                        request.until(),
+                        answer,
+                        (snapshot, hostFiles, shipped) -> replayOnto(snapshot, hostFiles, shipped, request, logs));
     }
 
-    private boolean isShipped(Path backup, RecoveryTarget target) throws IOException {
-        return backups.findShippedLog(backup, target)
-                .filter(ShippedLog::hasTarget)
-                .isPresent();
+    private boolean usesOnlyShippedLog() {
+        return stores.filter(BackupDownloadCache::shouldUseOnlyShippedLog).isPresent();
     }
 
-    /** Returns the first backup. If that one is unusable, returns an older backup whose shipped log leads past it. */
-    private Path selectSnapshot(List<BackupResolver.StoredSnapshot> candidates)
-            throws UnreachablePointException, IOException {
-        var newest = candidates.getFirst();
-        if (!(snapshots.read(newest.local())
-                instanceof SnapshotReader.SnapshotReadResult.UnusableSnapshot(var problem))) {
-            return newest.local();
-        }
-        for (var older : candidates.subList(1, candidates.size())) {
-            if (older.clusterId().equals(newest.clusterId())
-                    && isShipped(older.local(), new RecoveryTarget.Time(newest.taken()))
-                    && snapshots.read(older.local()) instanceof SnapshotReader.SnapshotReadResult.ValidSnapshot) {
-                notes.add(problem.summary() + ". The shipped log after an older backup is used instead");
-                return older.local();
-            }
-        }
-        throw new UnreachablePointException(
-                UnreachablePointException.Reason.NO_MATCHING_LOG, problem.summary(), problem.next());
-    }
-
-    /** Replays onto the first usable backup. The host files come from the first backup that has any. */
     private ReplayFacts.Replay replayOnto(
-            List<BackupResolver.StoredSnapshot> candidates, ReplayRequest request, ClusterLogs logs)
+            Path snapshot, Path hostFiles, Optional<ShippedLog> shipped, ReplayRequest request, ClusterLogs logs)
             throws UnreachablePointException, IOException, InvalidSnapshotException {
-        var snapshot = selectSnapshot(candidates);
-        var shipped = backups.findShippedLog(snapshot, request.until());
-        // After a later history has begun, the hosts may have other writes under the same IDs and revisions.
-        isEndedHistory = shipped.isPresent()
-                && shipped.get().findLaterHistory().isPresent()
-                && shipped.get().hasTarget();
-        var window = shipped.isPresent() && (isEndedHistory || backups.shouldUseOnlyShippedLog())
-                ? ReplayWindowFinder.find(
-                        snapshots.contents(snapshot), List.of(shipped.get().toMemberLog(Optional.empty())), 1)
-                : logs.findWindow(snapshots.contents(snapshot), shipped);
+        isEndedHistory = shipped.filter(ShippedLog::isEndedHistory).isPresent();
+        var window = shipped.isPresent() && (isEndedHistory || usesOnlyShippedLog())
+                ? shipped.get().findWindow(snapshots.contents(snapshot))
+                : logs.findWindow(snapshots.contents(snapshot), shipped.map(ShippedLog::toSource));
         long index = window.locate(request.until());
         var failures = new ArrayList<>(logs.failures());
-        var hostFiles = candidates.stream()
-                .filter(BackupResolver.StoredSnapshot::hasHostFiles)
-                .findFirst()
-                .map(BackupResolver.StoredSnapshot::local)
-                .orElse(snapshot);
+
         if (shipped.isPresent()) {
             var checks = new ShippedLogChecks(shipped.get(), window);
             if (request.until() instanceof RecoveryTarget.Latest) {
                 checks.checkEnd(index).ifPresent(problems::add);
             }
-            var archives = readHostArchives(hostFiles);
+            var archives = readHostFiles(hostFiles);
             checks.checkKeys(archives, snapshots.describeOrigin(hostFiles), index)
                     .ifPresent(problems::add);
             image = cluster.members().isEmpty() ? ShippedLogChecks.findEtcdImage(archives) : Optional.empty();
@@ -197,15 +150,17 @@ final class ReplayFactCollector {
             failures.addAll(shipped.get().failures());
         }
         checkSource(window, request.until(), logs);
-        backups.recordReplay(files.resolvePath(request.to()).toAbsolutePath(), hostFiles);
+        stores.ifPresent(
+                cache -> cache.recordReplay(files.resolvePath(request.to()).toAbsolutePath(), hostFiles));
         return prepareReplay(snapshot, snapshots.describeOrigin(snapshot), window, index, failures);
     }
 
     /** Hosts that have a member need no host files. */
-    private List<HostFileTarArchive> readHostArchives(Path backup) throws IOException {
+    private List<HostFileTarArchive> readHostFiles(Path backup) throws IOException {
         var archives = new ArrayList<HostFileTarArchive>();
         try {
-            for (var tar : backups.readHostArchives(backup).values()) {
+            for (var tar :
+                    BackupResolver.of(files.remote()).readHostFiles(backup).values()) {
                 archives.add(HostFileTarArchive.read(new ByteArrayInputStream(tar)));
             }
         } catch (IOException e) {
@@ -220,32 +175,12 @@ final class ReplayFactCollector {
         return archives;
     }
 
-    /**
-     * Returns the snapshots that may precede the target, newest first, and those of replaced clusters last. If none does, the
-     * oldest gives the error.
-     */
-    private List<BackupResolver.StoredSnapshot> listSnapshots(Path location, RecoveryTarget target) throws IOException {
-        if (!backups.isStore(location)) {
-            return List.of(new BackupResolver.StoredSnapshot(location, Instant.EPOCH, 0, "", true));
-        }
-        var all = backups.listSnapshots(location);
-        var answer = cluster.findCurrent();
-        var earlier = all.stream()
-                .filter(backup -> switch (target) {
-                    case RecoveryTarget.Revision(var revision) -> backup.revision() <= revision;
-                    case RecoveryTarget.Time(var time) -> !backup.taken().isAfter(time);
-                    case RecoveryTarget.Latest _, RecoveryTarget.TimeWithoutOffset _ -> true;
-                })
-                .sorted(Comparator.comparing(backup -> answer.isReplaced("", backup.clusterId(), "")))
-                .toList();
-        return earlier.isEmpty() ? List.of(all.getLast()) : earlier;
-    }
-
     private void checkSource(ReplayWindow window, RecoveryTarget target, ClusterLogs logs) {
         // The archived end of a member's log says nothing about the entries that the member has written since.
+        boolean isArchived =
+                window.source().origin() instanceof LogOrigin.OnHost origin && origin.kind() == LogOrigin.Kind.ARCHIVE;
         if (target instanceof RecoveryTarget.Latest
-                && (window.end() == ReplayWindow.End.UNCONFIRMED
-                        || window.source().directory().startsWith(ClusterArchive.DIRECTORY))
+                && (window.end() == ReplayWindow.End.UNCONFIRMED || isArchived)
                 && !logs.listUnreadLogs().isEmpty()) {
             problems.add(Problem.onCommandLine(
                     "data-unreadable",
@@ -267,7 +202,7 @@ final class ReplayFactCollector {
                     .asWarning());
         }
         if (target instanceof RecoveryTarget.Latest
-                && !backups.shouldUseOnlyShippedLog()
+                && !usesOnlyShippedLog()
                 && streamServingHosts(window).findAny().isPresent()) {
             problems.add(Problem.onCommandLine(
                     ReplayFacts.SERVING_CODE,
@@ -278,11 +213,11 @@ final class ReplayFactCollector {
         }
         if (target instanceof RecoveryTarget.Latest
                 && window.end() == ReplayWindow.End.UNCONFIRMED
-                && !ShippedLogChecks.isShipped(window)) {
+                && window.source().origin() instanceof LogOrigin.OnHost origin) {
             problems.add(Problem.onCommandLine(
                             "too-few-logs",
                             "fewer than half of the members have a readable log, so writes that never reached "
-                                    + window.source().host() + " are lost",
+                                    + origin.host() + " are lost",
                             "first try to bring back any hosts that are down")
                     .asWarning());
         }
@@ -311,9 +246,9 @@ final class ReplayFactCollector {
                             + revision,
                     "use another snapshot of this cluster");
         }
-        var peerUrls = ShippedLogChecks.isShipped(window)
-                ? selectPeerUrls(snapshot)
-                : cluster.of(window.source().host()).member().orElseThrow().peerUrls();
+        var peerUrls = window.source().origin() instanceof LogOrigin.OnHost source
+                ? cluster.of(source.host()).member().orElseThrow().peerUrls()
+                : selectPeerUrls(snapshot);
         var log = files.remote().writePrivateFile("replay.wal", new byte[0]);
         window.writeReplayLog(
                 index, MemberId.of(peerUrls.stream().map(PeerUrl::new).toList(), ReplayFacts.TOKEN), log);
@@ -393,7 +328,7 @@ final class ReplayFactCollector {
 
     /** Returns the hosts whose member knows a leader. They accept writes even if that leader cannot be queried. */
     private Stream<HostFacts> streamServingHosts(ReplayWindow window) {
-        var clusterId = new ClusterId(window.source().clusterId()).toString();
+        var clusterId = window.source().clusterId().toString();
         var answer = cluster.findCurrent();
         return cluster.hosts().values().stream()
                 .filter(host -> !answer.isObsolete(host.host()))

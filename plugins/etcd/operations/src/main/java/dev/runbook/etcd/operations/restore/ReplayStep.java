@@ -25,12 +25,12 @@ import dev.runbook.etcd.cluster.model.EtcdTool;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
 import dev.runbook.etcd.cluster.planning.LeastDisruptiveHostSelector;
-import dev.runbook.etcd.cluster.snapshot.BackupResolver;
 import dev.runbook.etcd.cluster.snapshot.SnapshotFacts;
 import dev.runbook.etcd.cluster.snapshot.SnapshotFileChecks;
 import dev.runbook.etcd.cluster.snapshot.SnapshotReader;
 import dev.runbook.etcd.core.config.startup.EtcdVersion;
 import dev.runbook.etcd.core.history.RecoveryTarget;
+import dev.runbook.etcd.history.store.BackupDownloadCache;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -102,7 +102,10 @@ public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
         }
         var problems = new ArrayList<>(SnapshotFileChecks.checkSnapshotTarget(files, Optional.of(parameters.to())));
         var snapshot = parameters.snapshot();
-        if (snapshot.isPresent() && !BackupResolver.of(files.remote()).isStore(snapshot.get())) {
+        if (snapshot.isPresent()
+                && BackupDownloadCache.find(files.remote())
+                        .filter(stores -> stores.isStore(snapshot.get()))
+                        .isEmpty()) {
             problems.addAll(SnapshotFileChecks.checkSnapshot(snapshots, snapshot.get()));
         }
         return List.copyOf(problems);

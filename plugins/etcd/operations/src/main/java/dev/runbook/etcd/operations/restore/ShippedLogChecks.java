@@ -13,10 +13,11 @@ import dev.runbook.etcd.core.config.StaticPodManifest;
 import dev.runbook.etcd.core.encryption.EncryptionConfiguration;
 import dev.runbook.etcd.core.encryption.EncryptionPrefix;
 import dev.runbook.etcd.core.history.LogClock;
+import dev.runbook.etcd.core.history.LogOrigin;
 import dev.runbook.etcd.core.history.LoggedChange;
 import dev.runbook.etcd.core.history.ReplayWindow;
-import dev.runbook.etcd.core.history.ShippedLog;
 import dev.runbook.etcd.core.history.UnreachablePointException;
+import dev.runbook.etcd.history.store.ShippedLog;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,7 +29,7 @@ import java.util.Optional;
 /** Checks a replay of a backup whose store has a shipped log. The entries may still come from the hosts. */
 record ShippedLogChecks(ShippedLog shipped, ReplayWindow window) {
     static boolean isShipped(ReplayWindow window) {
-        return window.source().host().isEmpty();
+        return window.source().origin() instanceof LogOrigin.InStore;
     }
 
     /** Throws if the store shows later writes than the given last entry. Otherwise returns the age of a shipped end. */

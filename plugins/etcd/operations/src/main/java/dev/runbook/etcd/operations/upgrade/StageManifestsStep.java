@@ -222,7 +222,7 @@ public final class StageManifestsStep extends ControlPlaneStep<StageManifestsSte
     private static Optional<String> readFromBackup(ControlPlaneContext context, Path snapshot, String host, String path)
             throws IOException {
         var tar = BackupResolver.of(context.files().remote())
-                .readHostArchives(snapshot)
+                .readHostFiles(snapshot)
                 .get(host);
         return tar == null
                 ? Optional.empty()

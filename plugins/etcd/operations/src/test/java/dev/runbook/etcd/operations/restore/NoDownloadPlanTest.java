@@ -119,25 +119,24 @@ class NoDownloadPlanTest {
         }
 
         @Override
-        public Optional<BackupStoreFile> findBackupStoreLocation(Path local) {
-            return Optional.of(STORED);
-        }
-
-        @Override
-        public Optional<SnapshotFacts> readFactsFromManifest(Path local) {
-            return Optional.of(new SnapshotFacts(
+        public FetchedFile describe(Path local) {
+            return new FetchedFile(
                     local,
-                    SIZE,
-                    "0".repeat(64),
-                    /* trailer= */ true,
-                    /* revision= */ 272,
-                    Optional.of("3.5.0"),
-                    /* peerUrls= */ List.of(),
-                    /* alarms= */ List.of(),
-                    /* usedBytes= */ SIZE,
-                    /* storageVersion= */ Optional.empty(),
-                    /* keys= */ 100,
-                    new SnapshotFacts.AuthAndMembershipState(Optional.empty(), false, List.of(), List.of())));
+                    local.toString(),
+                    Optional.of(STORED),
+                    Optional.of(new SnapshotFacts(
+                            local,
+                            SIZE,
+                            "0".repeat(64),
+                            /* trailer= */ true,
+                            /* revision= */ 272,
+                            Optional.of("3.5.0"),
+                            /* peerUrls= */ List.of(),
+                            /* alarms= */ List.of(),
+                            /* usedBytes= */ SIZE,
+                            /* storageVersion= */ Optional.empty(),
+                            /* keys= */ 100,
+                            new SnapshotFacts.AuthAndMembershipState(Optional.empty(), false, List.of(), List.of()))));
         }
     }
 }

@@ -10,6 +10,8 @@ import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
 import dev.runbook.etcd.cluster.model.MemberDataFiles;
+import dev.runbook.etcd.cluster.wal.RemoteWalTail;
+import dev.runbook.etcd.cluster.wal.SegmentReader;
 import dev.runbook.etcd.core.bbolt.CorruptPageException;
 import dev.runbook.etcd.core.bbolt.RemoteBboltFile;
 import dev.runbook.etcd.core.copies.DataFingerprint;
@@ -22,14 +24,12 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Determines how recent an unreachable member's data is from its consistent index and the end of its WAL. */
 public final class MemberDataFactCollector {
-
-    /** Matches a WAL segment name: the sequence number and first index (etcd: server/storage/wal/util.go). */
-    public static final Pattern SEGMENT = Pattern.compile("[0-9a-f]{16}-([0-9a-f]{16})\\.wal");
 
     private static final Pattern SNAPSHOT = Pattern.compile("[0-9a-f]{16}-([0-9a-f]{16})\\.snap");
 
@@ -61,7 +61,7 @@ public final class MemberDataFactCollector {
     public MemberDataOnDisk collect() throws NodeUnreachableException {
         var log = Optional.<DataFingerprint.LogPosition>empty();
         try {
-            var segments = listMatchingNames(walDirectory, SEGMENT);
+            var segments = new SegmentReader(host.node(), walDirectory).list();
             if (segments.isEmpty()) {
                 openDatabase();
                 throw new IncompleteDataException("the WAL directory " + walDirectory + " contains no WAL files");
@@ -115,7 +115,7 @@ public final class MemberDataFactCollector {
                 Optional.of(new DataFingerprint.LogPosition(log.term(), log.index())),
                 Optional.empty(),
                 Optional.of(writes)));
-        var snapshots = listMatchingNames(memberDirectory + "/snap", SNAPSHOT);
+        long snapshotIndex = readSnapshotIndex();
         var size = new HostQuery.FileStatQuery(path);
         var logSize = new HostQuery.DirectorySizeQuery(walDirectory);
         host.query(List.of(size, logSize));
@@ -133,7 +133,7 @@ public final class MemberDataFactCollector {
                 log.index(),
                 log.commit(),
                 applied,
-                snapshots.isEmpty() ? 0 : parseIndex(SNAPSHOT, snapshots.getLast()),
+                snapshotIndex,
                 host.getFileSize(size),
                 host.getByteCount(logSize),
                 log.damaged(),
@@ -180,18 +180,18 @@ public final class MemberDataFactCollector {
         return tail;
     }
 
-    private List<String> listMatchingNames(String path, Pattern pattern) throws NodeUnreachableException, IOException {
-        var query = new HostQuery.DirectoryListingQuery(path);
+    /** Returns the index of the last Raft snapshot, or 0 if there is none. */
+    private long readSnapshotIndex() throws NodeUnreachableException, IOException {
+        var query = new HostQuery.DirectoryListingQuery(memberDirectory + "/snap");
         var names = host.listNames(query);
         if (host.getResult(query) instanceof HostQueryResult.QueryFailure(var reason)) {
-            throw new IOException("cannot list " + path + ": " + reason);
+            throw new IOException("cannot list " + memberDirectory + "/snap: " + reason);
         }
-        return names.stream().filter(pattern.asMatchPredicate()).toList();
-    }
-
-    public static long parseIndex(Pattern pattern, String name) {
-        var matcher = pattern.matcher(name);
-        return matcher.matches() ? Long.parseUnsignedLong(matcher.group(1), 16) : 0;
+        var last = names.reversed().stream()
+                .map(SNAPSHOT::matcher)
+                .filter(Matcher::matches)
+                .findFirst();
+        return last.map(name -> Long.parseUnsignedLong(name.group(1), 16)).orElse(0L);
     }
 
     private static long decodeLong(Optional<byte[]> value) {

@@ -1,0 +1,305 @@
+package dev.runbook.etcd.history.select;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
+import dev.runbook.etcd.backup.BackupCheckResult.CheckLevel;
+import dev.runbook.etcd.backup.catalog.Backup;
+import dev.runbook.etcd.backup.catalog.BackupException;
+import dev.runbook.etcd.backup.catalog.IntegrityStatus;
+import dev.runbook.etcd.backup.store.BackupStoreException;
+import dev.runbook.etcd.history.store.MemoryStore;
+import dev.runbook.etcd.history.store.SimulatedSite;
+import dev.runbook.etcd.history.store.StoreContents;
+import dev.runbook.etcd.history.store.StoreCopier;
+import dev.runbook.etcd.history.store.StorePruner;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * After any sequence of backups, losses, restores, copies and prunings, every point that the retention promises can still be
+ * restored, with its keys. Pass {@code -Dseed=N} to try other sequences.
+ */
+class RetentionPromiseTest {
+    private static final int SEQUENCES = 250;
+    private static final int EVENTS = 30;
+
+    @Test
+    void keepsEveryPromisedPointThroughCopiesAndPruning() throws IOException {
+        for (int sequence = 0; sequence < SEQUENCES; sequence++) {
+            long seed = Long.getLong("seed", 0) + sequence;
+            var random = new Random(seed * 7919);
+            var site = new SimulatedSite(random, Optional.empty());
+            try {
+                for (int event = 1; event <= EVENTS; event++) {
+                    site.advance();
+                    if (random.nextInt(7) == 0 || event == EVENTS) {
+                        copyOneBackup(site, random);
+                        prune(site, random);
+                    } else if (random.nextInt(40) == 0) {
+                        moveToCopy(site);
+                    }
+                }
+            } catch (AssertionError e) {
+                throw new AssertionError("seed " + seed + ": " + e.getMessage() + "\n" + site.events, e);
+            }
+        }
+    }
+
+    /** What a store holds. The entries are those of the intact pieces, found without the rules under test. */
+    private record Holdings(RecoverablePoints points, Map<LogPiece.History, RangeSet<Long>> entries) {
+        static Holdings read(MemoryStore store, SimulatedSite site) throws IOException {
+            var entries = new HashMap<LogPiece.History, RangeSet<Long>>();
+            for (var object : store.list(LogPiece.DIRECTORY)) {
+                LogPiece.parse(object.name())
+                        .filter(piece -> !site.damagedPieces.contains(piece))
+                        .ifPresent(piece -> entries.computeIfAbsent(piece.history(), _ -> TreeRangeSet.create())
+                                .add(Range.openClosed(
+                                        piece.start().index(), piece.end().index())));
+            }
+            return new Holdings(
+                    SimulatedSite.open(store).readOwnLog().checkNewestPieces(store, Long.MAX_VALUE), entries);
+        }
+
+        ClusterBackups cluster() {
+            return points.cluster();
+        }
+
+        RangeSet<Long> findEntries(LogPiece.History history, long afterIndex) {
+            return entries.getOrDefault(history, TreeRangeSet.create()).subRangeSet(Range.greaterThan(afterIndex));
+        }
+
+        /** A replay also needs the entries that show that the log leads up to the backup. */
+        void assertHasLogOf(Backup backup, Holdings before, String promise) {
+            long first = backup.findIndex().orElse(0L) - 1000;
+            for (var history : before.points.listHistoriesOf(backup)) {
+                assertThat(findEntries(history, first))
+                        .as("%s: %s", promise, backup.name())
+                        .isEqualTo(before.findEntries(history, first));
+            }
+        }
+
+        void assertHasKeysOf(Backup backup, Holdings before) {
+            before.cluster()
+                    .findHostFiles(backup)
+                    .ifPresent(files -> assertThat(cluster().backups())
+                            .as("the keys of %s are in %s", backup.name(), files.name())
+                            .anyMatch(other -> other.name().equals(files.name())
+                                    && other.hasHostFiles()
+                                    && other.hasCompleteSnapshot()));
+        }
+    }
+
+    private static void copyOneBackup(SimulatedSite site, Random random) throws IOException {
+        var before = Holdings.read(site.store, site);
+        var complete = before.cluster().listDated().stream()
+                .filter(backup -> backup.findProblem().isEmpty())
+                .toList();
+        if (complete.isEmpty()) {
+            return;
+        }
+        var backup = complete.get(random.nextInt(complete.size()));
+        var target = new MemoryStore();
+        target.now = site.store.now;
+        if (copy(site, StoreContents.of(SimulatedSite.open(site.store), backup), target)) {
+            var after = Holdings.read(target, site);
+            after.assertHasKeysOf(backup, before);
+            after.assertHasLogOf(backup, before, "the log in a copy");
+            assertThat(after.cluster().backups())
+                    .map(Backup::name)
+                    .contains(backup.name())
+                    .containsAll(before.cluster().losses().listOpen(backup).stream()
+                            .map(Backup::name)
+                            .toList());
+        }
+    }
+
+    private static void moveToCopy(SimulatedSite site) throws IOException {
+        var target = new MemoryStore();
+        target.now = site.store.now;
+        var before = Holdings.read(site.store, site);
+        if (copy(site, StoreContents.ofAll(SimulatedSite.open(site.store)), target)) {
+            var after = Holdings.read(target, site);
+            before.cluster().backups().forEach(backup -> after.assertHasLogOf(backup, before, "the log in a copy"));
+            site.store = target;
+            site.events.add("copy");
+            site.forget();
+        }
+    }
+
+    /** Returns false if a backup is damaged, which makes the command fail. */
+    private static boolean copy(SimulatedSite site, StoreContents contents, MemoryStore target) throws IOException {
+        var copier = new StoreCopier(site.store, target, (_, _, _) -> {});
+        try {
+            for (var backup : contents.backups()) {
+                copier.copy(backup);
+            }
+        } catch (BackupException | BackupStoreException damaged) {
+            return false;
+        }
+        for (var log : contents.logs().entrySet()) {
+            copier.copy(log.getKey(), log.getValue());
+        }
+        return true;
+    }
+
+    private static void prune(SimulatedSite site, Random random) throws IOException {
+        int last = random.nextInt(1, 4);
+        // A size limit of one byte leaves only what is kept whatever the policy.
+        boolean isFull = random.nextInt(3) == 0;
+        var policy = new RetentionPolicy(
+                Map.of(RetentionInterval.LAST, last),
+                Optional.empty(),
+                Optional.of(1L).filter(_ -> isFull));
+        var logRetention = Duration.ofHours(random.nextInt(1, 60));
+        var source = SimulatedSite.open(site.store);
+        var before = Holdings.read(site.store, site);
+        site.events.add("prune " + policy + " " + logRetention);
+
+        new StorePruner(source, new BackupRetention(policy, List.of(), source.now()), logRetention, true, false)
+                .prune(before.cluster(), _ -> {}, _ -> {});
+
+        site.forget();
+        var after = Holdings.read(site.store, site);
+        var remaining = after.cluster().backups().stream().collect(Collectors.toMap(Backup::name, Backup::objects));
+        listPromises(before.cluster(), isFull ? 0 : last, source.now())
+                .forEach((promise, backups) -> backups.forEach(backup -> assertThat(remaining.get(backup.name()))
+                        .as("%s: %s", promise, backup.name())
+                        .isEqualTo(backup.objects())));
+        var kept = before.cluster().backups().stream()
+                .filter(backup -> remaining.containsKey(backup.name()))
+                .toList();
+        kept.stream().filter(Backup::hasCompleteSnapshot).forEach(backup -> after.assertHasKeysOf(backup, before));
+        for (var kind : CheckLevel.values()) {
+            assertThat(after.cluster().findLastPassedCheck(kind))
+                    .isEqualTo(before.cluster().findLastPassedCheck(kind));
+        }
+        assertLogIsKept(before, after, kept, logRetention);
+    }
+
+    /** Returns the backups that the documentation promises to keep, by promise. */
+    private static Map<String, List<Backup>> listPromises(ClusterBackups cluster, int last, Instant now) {
+        var judged = cluster.listDated().stream()
+                .filter(backup ->
+                        !backup.isUnreadable() && !backup.name().taken().isAfter(now))
+                .toList();
+        var snapshots = judged.stream().filter(Backup::hasCompleteSnapshot).toList();
+        var current = snapshots.stream().filter(cluster.sides()::isCurrent).toList();
+        var beforeLoss = current.stream()
+                .filter(backup -> cluster.losses().listOpen(backup).isEmpty())
+                .toList();
+        var good = beforeLoss.stream()
+                .filter(backup -> backup.findProblem().isEmpty() && !backup.hasFailedCheck())
+                .toList();
+        var promises = new LinkedHashMap<String, List<Backup>>();
+        promises.put("the last backups", take(last, snapshots.stream()));
+        promises.put("the last current backups", take(Math.max(1, last), beforeLoss.stream()));
+        promises.put("the last good backups", take(Math.max(1, last), good.stream()));
+        promises.put(
+                "the last verified backup",
+                take(1, good.stream().filter(backup -> backup.lastCheck().isPresent())));
+        promises.put(
+                "the last backups after an open loss",
+                take(
+                        cluster.findOpenLoss("").isPresent() ? Math.max(1, last) : 0,
+                        current.stream().filter(backup -> !beforeLoss.contains(backup))));
+        for (var side : cluster.sides().groupUndecided()) {
+            promises.put(
+                    "the last backups of " + side,
+                    take(Math.max(1, last), snapshots.stream().filter(backup -> side.contains(backup.name()))));
+        }
+        promises.put("the only copy of some writes", listOnlyCopies(cluster));
+        promises.put(
+                "what cannot be judged",
+                cluster.backups().stream()
+                        .filter(backup -> !judged.contains(backup))
+                        .toList());
+        var yesterday = now.minus(Duration.ofDays(1));
+        promises.put(
+                "an upload that may go on",
+                judged.stream()
+                        .filter(backup -> !backup.hasCompleteSnapshot())
+                        .filter(backup -> backup.name().taken().isAfter(yesterday)
+                                || good.stream()
+                                        .noneMatch(other -> other.name()
+                                                .taken()
+                                                .isAfter(backup.name().taken()))
+                                || backup.parts().stream()
+                                        .flatMap(part -> part.data().stream())
+                                        .anyMatch(data -> data.modified().isAfter(yesterday)))
+                        .toList());
+        for (var backup : cluster.listDated()) {
+            backup.hostFileParts().stream()
+                    .filter(part -> part.findProblem().isEmpty())
+                    .forEach(part -> promises.putIfAbsent("the newest files of " + part.name(), List.of(backup)));
+        }
+        return promises;
+    }
+
+    /** Returns the backups before the losses that the newest manifest records, and the last backup of each other side. */
+    private static List<Backup> listOnlyCopies(ClusterBackups cluster) {
+        var lost = cluster.streamCurrent()
+                .flatMap(backup -> backup.findSnapshotContent().stream())
+                .limit(1)
+                .flatMap(snapshot -> snapshot.loss().stream())
+                .flatMap(loss -> Stream.concat(loss.open().stream(), loss.ended().stream()))
+                .toList();
+        var snapshots =
+                cluster.listDated().stream().filter(Backup::hasCompleteSnapshot).toList();
+        return snapshots.stream()
+                .filter(backup -> lost.contains(backup.name().baseName())
+                        || (!cluster.sides().isCurrent(backup)
+                                && snapshots.stream()
+                                        .noneMatch(newer -> newer.isNewerThan(backup.name())
+                                                && cluster.sides().isSameSide(newer, backup))))
+                .toList();
+    }
+
+    private static List<Backup> take(int count, Stream<Backup> newestFirst) {
+        return newestFirst.limit(count).toList();
+    }
+
+    private static void assertLogIsKept(Holdings before, Holdings after, List<Backup> kept, Duration retention) {
+        var newest = before.points().findNewestBase();
+        for (var history : before.entries().keySet()) {
+            if (newest.filter(base -> !history.start().isAfter(base.name().taken()))
+                    .isEmpty()) {
+                assertThat(after.findEntries(history, 0))
+                        .as("the log whose backup is missing")
+                        .isEqualTo(before.findEntries(history, 0));
+            }
+        }
+        assertThat(after.points().findLastPiece().map(LogPiece::end))
+                .as("the entry that a shipper continues")
+                .isEqualTo(before.points().findLastPiece().map(LogPiece::end));
+        listOnlyCopies(before.cluster())
+                .forEach(backup -> after.assertHasLogOf(backup, before, "the log with lost writes"));
+        var limit = newest.map(base -> base.name().taken().minus(retention)).orElse(Instant.MIN);
+        for (var backup : kept) {
+            // The log after a backup goes once a good later backup of its history, or the end of that history, has
+            // passed the limit.
+            boolean isExpired = kept.stream()
+                            .anyMatch(later -> later.isNewerThan(backup.name())
+                                    && !later.name().taken().isAfter(limit)
+                                    && later.findIndex().isPresent()
+                                    && later.determineIntegrityStatus() != IntegrityStatus.CHECK_FAILED)
+                    || before.points().listPiecesOf(backup).stream()
+                            .allMatch(piece -> piece.time().isBefore(limit));
+            if (!isExpired && before.points().listHistoriesOf(backup).size() == 1) {
+                after.assertHasLogOf(backup, before, "the log within the retention");
+            }
+        }
+    }
+}
