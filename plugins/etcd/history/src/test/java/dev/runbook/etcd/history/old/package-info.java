@@ -1,0 +1,2 @@
+/** The code that the selection has replaced. */
+package dev.runbook.etcd.history.old;
