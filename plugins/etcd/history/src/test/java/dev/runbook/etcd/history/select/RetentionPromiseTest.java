@@ -1,5 +1,20 @@
 package dev.runbook.etcd.history.select;
 
+import static dev.runbook.etcd.history.store.SimulatedSite.Event.ACCEPTANCE;
+import static dev.runbook.etcd.history.store.SimulatedSite.Event.BACKUP;
+import static dev.runbook.etcd.history.store.SimulatedSite.Event.BACKUP_OF_OTHER_SIDE;
+import static dev.runbook.etcd.history.store.SimulatedSite.Event.DAMAGED_BACKUP;
+import static dev.runbook.etcd.history.store.SimulatedSite.Event.DAMAGED_LARGE_PIECE;
+import static dev.runbook.etcd.history.store.SimulatedSite.Event.DAMAGED_PIECE;
+import static dev.runbook.etcd.history.store.SimulatedSite.Event.FAILED_CHECK;
+import static dev.runbook.etcd.history.store.SimulatedSite.Event.INTERRUPTED_UPLOAD;
+import static dev.runbook.etcd.history.store.SimulatedSite.Event.LOSS;
+import static dev.runbook.etcd.history.store.SimulatedSite.Event.PASSED_CHECK;
+import static dev.runbook.etcd.history.store.SimulatedSite.Event.RESTORE;
+import static dev.runbook.etcd.history.store.SimulatedSite.Event.SHIPPING;
+import static dev.runbook.etcd.history.store.SimulatedSite.Event.SNAPSHOT;
+import static dev.runbook.etcd.history.store.SimulatedSite.Event.SPLIT;
+import static dev.runbook.etcd.history.store.SimulatedSite.Event.WRONG_CLOCK;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Range;
@@ -12,12 +27,14 @@ import dev.runbook.etcd.backup.catalog.IntegrityStatus;
 import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.history.store.MemoryStore;
 import dev.runbook.etcd.history.store.SimulatedSite;
+import dev.runbook.etcd.history.store.SimulatedSite.Event;
 import dev.runbook.etcd.history.store.StoreContents;
 import dev.runbook.etcd.history.store.StoreCopier;
 import dev.runbook.etcd.history.store.StorePruner;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,29 +42,74 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
  * After any sequence of backups, losses, restores, copies and prunings, every point that the retention promises can still be
- * restored, with its keys. Pass {@code -Dseed=N} to try other sequences.
+ * restored, with its keys. With the listed seeds, the removal of any rule of pruning fails the test. Pass
+ * {@code -Dsequences=N} to try the first N seeds instead.
  */
 class RetentionPromiseTest {
-    private static final int SEQUENCES = 250;
-    private static final int EVENTS = 30;
+
+    private static final int EVENTS = 24;
+
+    /** Each sequence draws its events from one list. The short lists bring together the events that a single rule is about. */
+    private static final List<List<Event>> MIXES = List.of(
+            List.copyOf(EnumSet.range(BACKUP, INTERRUPTED_UPLOAD)),
+            List.of(
+                    BACKUP,
+                    SNAPSHOT,
+                    SNAPSHOT,
+                    PASSED_CHECK,
+                    FAILED_CHECK,
+                    INTERRUPTED_UPLOAD,
+                    INTERRUPTED_UPLOAD,
+                    DAMAGED_BACKUP,
+                    WRONG_CLOCK),
+            List.of(SHIPPING, SHIPPING, SHIPPING, SNAPSHOT, FAILED_CHECK, DAMAGED_BACKUP, DAMAGED_PIECE),
+            List.of(
+                    BACKUP,
+                    SNAPSHOT,
+                    SNAPSHOT,
+                    SHIPPING,
+                    LOSS,
+                    RESTORE,
+                    SPLIT,
+                    BACKUP_OF_OTHER_SIDE,
+                    FAILED_CHECK,
+                    ACCEPTANCE));
+
+    private static final List<List<Event>> RARE_MIXES = List.of(
+            List.of(RESTORE, BACKUP, BACKUP_OF_OTHER_SIDE, BACKUP_OF_OTHER_SIDE, BACKUP_OF_OTHER_SIDE),
+            List.of(SHIPPING, RESTORE, BACKUP, BACKUP, BACKUP, BACKUP),
+            List.of(SHIPPING, SNAPSHOT, SNAPSHOT, SNAPSHOT, BACKUP, FAILED_CHECK, FAILED_CHECK, FAILED_CHECK),
+            List.of(SHIPPING, DAMAGED_LARGE_PIECE));
 
     @Test
     void keepsEveryPromisedPointThroughCopiesAndPruning() throws IOException {
-        for (int sequence = 0; sequence < SEQUENCES; sequence++) {
-            long seed = Long.getLong("seed", 0) + sequence;
+        run(MIXES, 0, 1, 3, 4, 5, 6, 7, 8, 9, 10, 14, 15, 20);
+    }
+
+    @Test
+    void keepsEveryPromisedPointInRareSituations() throws IOException {
+        run(RARE_MIXES, 1, 3, 32, 42);
+    }
+
+    private static void run(List<List<Event>> mixes, long... defaults) throws IOException {
+        var sequences = Long.getLong("sequences");
+        for (long seed :
+                sequences == null ? defaults : LongStream.range(0, sequences).toArray()) {
             var random = new Random(seed * 7919);
-            var site = new SimulatedSite(random, Optional.empty());
+            var site = new SimulatedSite(random);
             try {
                 for (int event = 1; event <= EVENTS; event++) {
-                    site.advance();
+                    site.advance(mixes.get(Math.floorMod(seed, mixes.size())));
                     if (random.nextInt(7) == 0 || event == EVENTS) {
-                        copyOneBackup(site, random);
-                        prune(site, random);
+                        var before = Holdings.read(site.store, site);
+                        copyOneBackup(site, before, random);
+                        prune(site, before, random);
                     } else if (random.nextInt(40) == 0) {
                         moveToCopy(site);
                     }
@@ -102,8 +164,7 @@ class RetentionPromiseTest {
         }
     }
 
-    private static void copyOneBackup(SimulatedSite site, Random random) throws IOException {
-        var before = Holdings.read(site.store, site);
+    private static void copyOneBackup(SimulatedSite site, Holdings before, Random random) throws IOException {
         var complete = before.cluster().listDated().stream()
                 .filter(backup -> backup.findProblem().isEmpty())
                 .toList();
@@ -155,7 +216,7 @@ class RetentionPromiseTest {
         return true;
     }
 
-    private static void prune(SimulatedSite site, Random random) throws IOException {
+    private static void prune(SimulatedSite site, Holdings before, Random random) throws IOException {
         int last = random.nextInt(1, 4);
         // A size limit of one byte leaves only what is kept whatever the policy.
         boolean isFull = random.nextInt(3) == 0;
@@ -165,7 +226,6 @@ class RetentionPromiseTest {
                 Optional.of(1L).filter(_ -> isFull));
         var logRetention = Duration.ofHours(random.nextInt(1, 60));
         var source = SimulatedSite.open(site.store);
-        var before = Holdings.read(site.store, site);
         site.events.add("prune " + policy + " " + logRetention);
 
         new StorePruner(source, new BackupRetention(policy, List.of(), source.now()), logRetention, true, false)

@@ -31,12 +31,6 @@ public final class MemoryStore implements BackupStore {
     private final NavigableMap<String, Version> current = new ConcurrentSkipListMap<>();
     private final NavigableMap<String, Version> deleted = new ConcurrentSkipListMap<>();
 
-    public MemoryStore copyCurrent() {
-        var copy = copy();
-        copy.deleted.clear();
-        return copy;
-    }
-
     public MemoryStore copy() {
         var copy = new MemoryStore();
         copy.unreadable.addAll(unreadable);

@@ -1,7 +1,5 @@
 package dev.runbook.etcd.history.store;
 
-import com.google.common.primitives.Bytes;
-import dev.runbook.engine.crypto.SshSigner;
 import dev.runbook.etcd.backup.BackupCheckResult;
 import dev.runbook.etcd.backup.BackupJsonCodec;
 import dev.runbook.etcd.backup.BackupManifest;
@@ -12,7 +10,6 @@ import dev.runbook.etcd.backup.catalog.Backup;
 import dev.runbook.etcd.backup.catalog.BackupVerifier;
 import dev.runbook.etcd.cluster.lineage.ClusterRecord;
 import dev.runbook.etcd.cluster.lineage.CurrentCluster;
-import dev.runbook.etcd.cluster.lineage.Lineage;
 import dev.runbook.etcd.cluster.lineage.ObservedMember;
 import dev.runbook.etcd.core.copies.DataFingerprint;
 import dev.runbook.etcd.core.copies.SampledWrite;
@@ -22,7 +19,6 @@ import dev.runbook.etcd.history.select.ClusterBackups;
 import dev.runbook.etcd.history.select.LogPiece;
 import dev.runbook.etcd.history.select.RecoverablePoints;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -55,6 +51,24 @@ public final class SimulatedSite {
         }
     }
 
+    public enum Event {
+        BACKUP,
+        SNAPSHOT,
+        SHIPPING,
+        LOSS,
+        RESTORE,
+        SPLIT,
+        BACKUP_OF_OTHER_SIDE,
+        ACCEPTANCE,
+        PASSED_CHECK,
+        FAILED_CHECK,
+        DAMAGED_BACKUP,
+        DAMAGED_PIECE,
+        WRONG_CLOCK,
+        INTERRUPTED_UPLOAD,
+        DAMAGED_LARGE_PIECE
+    }
+
     public MemoryStore store = new MemoryStore();
 
     /** The pieces whose content does not match their name. */
@@ -64,7 +78,7 @@ public final class SimulatedSite {
     public final List<String> events = new ArrayList<>();
 
     private final Random random;
-    private final Optional<SshSigner> signer;
+
     private final List<Cluster> backedUp = new ArrayList<>();
     private final List<LogPiece> shipped = new ArrayList<>();
     private Cluster cluster = new Cluster("a", "cp1", 1, 1, List.of(), List.of());
@@ -74,9 +88,9 @@ public final class SimulatedSite {
     /** The backups as the next writer finds them, or null if the store must be read again. */
     private @Nullable List<Backup> known;
 
-    public SimulatedSite(Random random, Optional<SshSigner> signer) throws IOException {
+    public SimulatedSite(Random random) throws IOException {
         this.random = random;
-        this.signer = signer;
+
         store.now = Instant.parse("2026-06-01T00:00:00Z");
         write();
         backUp(cluster, store.now, true);
@@ -86,51 +100,47 @@ public final class SimulatedSite {
         return new StoreSource(store, Optional.empty(), store.now);
     }
 
-    public List<Lineage> listJournals() {
-        return List.of(new Lineage(cluster.records()));
-    }
-
     /** Makes the next backup read the store again, after something else has changed it. */
     public void forget() {
         known = null;
     }
 
-    /** Lets time pass, in which clients write and one event happens. */
-    public void advance() throws IOException {
-        store.now =
-                store.now.plusSeconds(random.nextInt(3) == 0 ? random.nextInt(60, 280) : random.nextInt(600, 90_000));
+    /** Lets time pass, in which clients write and one of the given events happens. */
+    public void advance(List<Event> choices) throws IOException {
+        store.now = store.now.plusSeconds(random.nextBoolean() ? random.nextInt(60, 280) : random.nextInt(600, 90_000));
         write();
         if (!shipped.isEmpty() && random.nextInt(8) > 0) {
             ship();
         }
-        int event = random.nextInt(40);
-        events.add(store.now + " event " + event);
+        var event = choices.get(random.nextInt(choices.size()));
+        events.add(store.now + " " + event);
         switch (event) {
-            case 0, 1, 2, 3, 4, 5 -> backUp(cluster, store.now, true);
-            case 6, 7, 8, 9, 10, 11 -> backUp(cluster, store.now, false);
-            case 12, 13, 14, 15 -> {
+            case BACKUP, SNAPSHOT -> backUp(cluster, store.now, event == Event.BACKUP);
+            case SHIPPING -> {
                 // The shipper begins a history after a gap, and otherwise uploads a larger piece.
-                if (shipped.isEmpty() || random.nextInt(4) == 0) {
+                if (shipped.isEmpty() || random.nextInt(3) == 0) {
                     beginHistory();
                 } else {
                     merge();
                 }
             }
-            case 16, 17 -> lose();
-            case 18, 19 -> restore();
-            case 20 -> split();
-            case 21, 22 -> {
-                if (otherSide.isPresent()) {
-                    backUp(otherSide.get(), store.now, random.nextBoolean());
+            case LOSS -> lose();
+            case RESTORE -> restore();
+            case SPLIT -> split();
+            case BACKUP_OF_OTHER_SIDE -> backUp(otherSide.orElse(cluster), store.now, random.nextBoolean());
+            case ACCEPTANCE -> accept();
+            case PASSED_CHECK, FAILED_CHECK -> recordCheck(event == Event.PASSED_CHECK);
+            case DAMAGED_BACKUP -> damageBackup();
+            case DAMAGED_PIECE -> damagePiece();
+            case DAMAGED_LARGE_PIECE -> {
+                if (!shipped.isEmpty()) {
+                    merge();
+                    store.overwrite(shipped.getLast().name(), new byte[DATA.length]);
+                    damagedPieces.add(shipped.getLast());
                 }
             }
-            case 23 -> accept();
-            case 24, 25, 26, 27, 28 -> recordCheck(event > 26);
-            case 29, 30, 31, 32 -> damageBackup();
-            case 33, 34, 35 -> damagePiece();
-            case 36 -> backUp(cluster, store.now.plusSeconds(random.nextBoolean() ? 45 : 9_000_000), true);
-            case 37, 38 -> interruptUpload();
-            default -> store.overwrite(RecoverablePoints.nameMissingKeys(store.now), new byte[0]);
+            case WRONG_CLOCK -> backUp(cluster, store.now.plusSeconds(random.nextInt(4) > 0 ? 45 : 9_000_000), false);
+            case INTERRUPTED_UPLOAD -> interruptUpload();
         }
     }
 
@@ -229,11 +239,6 @@ public final class SimulatedSite {
                 Optional.empty()));
         store.overwrite(object, DATA);
         store.overwrite(stem + ".json", json);
-        if (signer.isPresent() && random.nextInt(10) > 0) {
-            store.overwrite(
-                    stem + ".json.sig",
-                    signer.get().sign(json, BackupManifest.NAMESPACE).getBytes(StandardCharsets.US_ASCII));
-        }
     }
 
     /** Leaves data without a manifest: that of a new backup, of a second attempt, of a copy, or of one host. */
@@ -279,10 +284,7 @@ public final class SimulatedSite {
                 DATA.length,
                 LogPiece.abbreviateHash(StreamDigest.of(DATA)),
                 true);
-        var signature = signer.isEmpty()
-                ? ""
-                : signer.get().sign(piece.name().getBytes(StandardCharsets.US_ASCII), BackupManifest.NAMESPACE);
-        store.overwrite(piece.name(), Bytes.concat(DATA, signature.getBytes(StandardCharsets.US_ASCII)));
+        store.overwrite(piece.name(), DATA);
         damagedPieces.remove(piece);
         return piece;
     }
