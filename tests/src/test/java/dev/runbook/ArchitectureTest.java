@@ -147,15 +147,17 @@ class ArchitectureTest {
                         "RecoverableData.fingerprint",
                         "SnapshotMetadataCollector.collectMetadata",
                         "RecoverablePoints.findPeriod",
-                        "TimelineReader.replay",
+                        "LogRetention.findFirstNeededIndex",
                         "VerificationPlanner.computeExpectedStateAfterJoin",
                         "WriteAheadLog.addRecord",
                         "WriteAheadLog.continueWith",
                         // These find the logs that belong to a given snapshot, or to the cluster that CurrentCluster
                         // has named.
-                        "ClusterHistory.<init>",
+                        "ArchivePoints.findContinuedBy",
                         "LiveHistoryReader.<init>",
-                        "ReplayFactCollector.listSnapshots",
+                        "RecoverablePoints.<init>",
+                        "RecoverablePoints.listHistoriesOf",
+                        "ReplayBases.select",
                         "ReplayWindowFinder.find",
                         "WalChecks.findLongestLog",
                         // This sorts periods for display, each with the standing that CurrentCluster has given it.

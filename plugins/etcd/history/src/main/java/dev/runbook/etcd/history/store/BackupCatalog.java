@@ -145,7 +145,7 @@ public final class BackupCatalog {
         }
         if (source.signers().isPresent()) {
             var text = signature
-                    .map(object -> contents.get(object.stored()))
+                    .flatMap(object -> Optional.ofNullable(contents.get(object.stored())))
                     .map(bytes -> new String(bytes, StandardCharsets.UTF_8));
             try {
                 BackupFetcher.verifySignature(

@@ -351,7 +351,9 @@ public final class SimulatedSite {
     private void recordCheck(boolean passed) throws IOException {
         if (!listBackups().isEmpty()) {
             var backup = pickRecent(listBackups());
-            var kind = BackupCheckResult.CheckLevel.values()[passed ? random.nextInt(2) : 0];
+            var kind = passed && random.nextInt(2) == 1
+                    ? BackupCheckResult.CheckLevel.DRILLED
+                    : BackupCheckResult.CheckLevel.VERIFIED;
             BackupVerifier.saveCheckResult(
                     store,
                     backup,
