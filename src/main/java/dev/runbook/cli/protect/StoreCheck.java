@@ -3,7 +3,9 @@ package dev.runbook.cli.protect;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.engine.controller.caller.UsageException;
+import dev.runbook.engine.controller.store.RunIdentityGenerator;
 import dev.runbook.engine.crypto.AllowedSigners;
+import dev.runbook.etcd.backup.catalog.Backup;
 import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.cluster.lineage.CurrentCluster;
 import dev.runbook.etcd.history.protection.ProtectionSettings;
@@ -22,17 +24,19 @@ record StoreCheck(BackupStore store, ProtectionSettings settings, Instant now) {
     static final String BACKUPS_EXPIRE = "backups-expire";
 
     void requireSameCluster(CurrentCluster answer, AllowedSigners signers) throws IOException, UsageException {
-        var newest = ProtectionStatus.readCluster(new StoreSource(store, Optional.empty(), now))
-                .findNewestSnapshot();
+        var catalog = ProtectionStatus.readCluster(new StoreSource(store, Optional.empty(), now));
+        var newest = catalog.findNewestSnapshot();
         if (newest.isEmpty()) {
             return;
         }
         var id = newest.get().findSnapshotContent().orElseThrow().clusterId();
-        if (!answer.current().orElseThrow().clusterId().equals(id)
-                && !answer.lineage().isReplaced(id)) {
-            throw new UsageException(store.url() + " has the backups of cluster " + id + ", from which "
-                    + answer.current().orElseThrow().describe()
-                    + " does not descend; choose another directory with --to");
+        var current = answer.current().orElseThrow();
+        if (!current.clusterId().equals(id)
+                && !answer.lineage().isReplaced(id)
+                && !isRestoredSince(answer, newest.get(), catalog.backups())) {
+            throw new UsageException(store.url() + " has the backups of cluster " + id
+                    + ", and no record shows that a restore has made " + current.describe()
+                    + " from them; choose another directory with --to, and omit --identity");
         }
         var recipients = StoreSummary.listRecipients(newest.get());
         if (!recipients.isEmpty() && !recipients.contains(settings.get(Setting.ENCRYPT_TO))) {
@@ -64,5 +68,18 @@ record StoreCheck(BackupStore store, ProtectionSettings settings, Instant now) {
                             + SuggestedCommand.repeatWith("allow=" + BACKUPS_EXPIRE)
                                     .inBackticks()));
         }
+    }
+
+    /**
+     * A restore on empty hosts has seen no cluster to replace. It counts if it has followed the last backup, which excludes a
+     * copy of a cluster that is still being backed up.
+     */
+    private static boolean isRestoredSince(CurrentCluster answer, Backup newest, List<Backup> backups) {
+        return answer.lineage().records().stream()
+                .filter(record -> record.replaces().isEmpty()
+                        && RunIdentityGenerator.isPlannedSince(
+                                record.run(), newest.name().taken()))
+                .flatMap(record -> record.restore().stream())
+                .anyMatch(restore -> backups.stream().anyMatch(backup -> backup.revision() <= restore.snapshot()));
     }
 }

@@ -82,10 +82,17 @@ class ProtectExternalTest {
                 awaitShippedWrites(machine);
                 machine.run("runbook revert -y " + installed.replaceFirst("(?s).*`runbook revert ([^`]+)`.*", "$1"));
                 machine.run("if systemctl is-active " + UNIT + "; then exit 1; fi; test ! -e /etc/runbook/prod");
-                member.exec("systemctl stop etcd; rm -r /var/lib/etcd/default/member /var/lib/etcd/default.*")
+                member.exec(
+                                "systemctl stop etcd; rm -r /var/lib/etcd/default/member /var/lib/etcd/default.* /etc/runbook-etcd-clusters.json")
                         .requireSuccess("destroy the data");
                 machine.run("with_key runbook apply restore " + host + " --identity prod-recovery.txt -y");
                 assertThat(fleet.getValue("written")).contains("after the restore");
+
+                // The check of the store precedes the plan, so the unconfirmed command shows that the cluster is
+                // accepted.
+                assertThat(machine.execute("with_key runbook protect " + host + " --identity prod-recovery.txt")
+                                .stdout())
+                        .contains("Plan for run");
             } finally {
                 monitor.stop(0);
             }

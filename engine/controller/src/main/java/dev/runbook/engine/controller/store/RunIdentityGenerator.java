@@ -4,6 +4,7 @@ import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.transport.shell.wire.NonceGenerator;
 import java.nio.file.Files;
 import java.time.Clock;
+import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoField;
@@ -30,6 +31,11 @@ public final class RunIdentityGenerator {
         } while (Files.exists(store.runDirectory(id)) || Files.exists(store.runDirectory(id + SIMULATED_SUFFIX)));
         return new RunIdentity(
                 id, "runbook-" + id + "-" + NonceGenerator.generate().substring(0, 16), now, store.runDirectory(id));
+    }
+
+    /** Returns whether a run was planned in the second of the given time or later. */
+    public static boolean isPlannedSince(String run, Instant time) {
+        return run.compareTo(TIMESTAMP_FORMAT.format(time)) >= 0;
     }
 
     /** Adds a suffix to the run ID that marks the run as simulated, so it is never resumed on real hosts. */
