@@ -80,6 +80,45 @@ class RevertedDisksTest {
         }
     }
 
+    @Test
+    void reportsNoLossAfterCompactionOfTransactionWithSeveralKeys() throws Exception {
+        var store = Files.createDirectory(directory.resolve("prod"));
+        try (var site = new LocalSite(
+                directory, "first", new Random(1), Optional.empty(), new TreeMap<>(Map.of(1L, Map.of())))) {
+            var etcdctl = "etcdctl --endpoints=http://127.0.0.1:" + site.getAnyMember().clientPort;
+            site.runShell(etcdctl + " put x 1");
+            ship(site, store);
+            site.runShell(etcdctl + " put a v; printf '\\nput a v\\nput b w\\n\\n\\n' | " + etcdctl + " txn");
+            ship(site, store);
+            site.runShell("printf 'value(\"a\") = \"no\"\\n\\nput a v\\n\\n\\n' | " + etcdctl + " txn");
+            ship(site, store);
+            site.runShell(etcdctl + " put a v2; " + etcdctl + " compact --physical 5");
+
+            backUp(site, store).expect(ExitCode.DONE);
+        }
+    }
+
+    @Test
+    void beginsNewHistoryInsteadOfContinuingOneThatIsRecordedAsDiverged() throws Exception {
+        var store = Files.createDirectory(directory.resolve("prod"));
+        try (var site = new LocalSite(
+                directory, "first", new Random(1), Optional.empty(), new TreeMap<>(Map.of(1L, Map.of())))) {
+            site.write();
+            ship(site, store);
+            try (var histories = Files.list(store.resolve("log"))) {
+                var history = histories.findFirst().orElseThrow();
+                Files.createFile(history.resolveSibling("diverged-" + history.getFileName()));
+            }
+            // A history is named after the second of its first backup.
+            Thread.sleep(1000);
+            ship(site, store);
+            site.write();
+            ship(site, store);
+
+            backUp(site, store).expect(ExitCode.DONE);
+        }
+    }
+
     private CliResult run(String... arguments) {
         return new CliRunner(directory.resolve("state")).run(directory, Map.of(), List.of(arguments));
     }

@@ -170,7 +170,10 @@ public final class LogShipper implements AutoCloseable {
         }
         var last = log.points().findLastPiece().filter(piece -> piece.end().fingerprint() != 0);
         var reason = "the store has no log";
-        if (last.isPresent()) {
+        if (last.isPresent() && log.points().hasDiverged(last.get().history())) {
+            // Every later backup would count the new pieces of that history as lost.
+            reason = "the cluster has replaced the end of the shipped log";
+        } else if (last.isPresent()) {
             var end = LogAppender.End.of(last.get());
             try {
                 return resume(found, listSources(answer, end.history().clusterId()), end);
@@ -439,6 +442,7 @@ public final class LogShipper implements AutoCloseable {
             return;
         }
         if (addRecords(found.answer(), log).isObsolete(current.host())
+                || log.points().hasDiverged(end.history())
                 || findLoss(log, end.history().clusterId())
                         .flatMap(LossReport::successor)
                         .isPresent()

@@ -69,7 +69,7 @@ final class MemberSession implements AutoCloseable {
             // etcd raises its revision just before its applied index, so the revision may be that of the next entry.
             boolean mayBeAhead = hasLaterEntries && appender.lastIndex() == status.raftAppliedIndex();
             long revision = status.revision() - (mayBeAhead ? 1 : 0);
-            appender.publish(revision, time, recentWrites.sample(client, revision));
+            appender.publish(revision, time, recentWrites.sample(client, published.revision(), revision));
         }
     }
 

@@ -11,10 +11,12 @@ import dev.runbook.etcd.core.wal.WalRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -30,6 +32,8 @@ final class RecentWrites {
     /** The last new write to a Lease or an Event, and the last to any other key, whose sample outlasts a compaction. */
     private final Map<Boolean, WalRequest.Put> unsampled = new HashMap<>();
 
+    private final Set<String> writtenWithOthers = new HashSet<>();
+
     /** The sample of the last write, if that write is routine. */
     private Optional<SampledWrite> routine = Optional.empty();
 
@@ -44,13 +48,21 @@ final class RecentWrites {
         // A sample states how many keys its revision has written.
         if (puts.size() == 1) {
             unsampled.put(LoggedChange.isRoutineObject(puts.getFirst().key()), puts.getFirst());
+        } else {
+            puts.forEach(put -> writtenWithOthers.add(put.key()));
         }
     }
 
-    /** Returns samples up to a revision. An entry does not state its revision, so the member is queried for each new write. */
-    List<SampledWrite> sample(EtcdMemberClient member, long revision) {
+    /**
+     * Returns samples up to a revision. An entry does not state its revision, so the member is queried for each new write.
+     *
+     * @param previous the revision before the new entries. A key that is not newer was in a transaction that has failed.
+     */
+    List<SampledWrite> sample(EtcdMemberClient member, long previous, long revision) {
+        unsampled.values().removeIf(put -> writtenWithOthers.contains(put.key()));
+        writtenWithOthers.clear();
         unsampled.forEach((isRoutine, put) -> query(member, put)
-                .filter(write -> write.revision() <= revision)
+                .filter(write -> write.revision() > previous && write.revision() <= revision)
                 .ifPresent(write -> {
                     if (isRoutine) {
                         routine = Optional.of(write);
