@@ -82,7 +82,7 @@ final class BackupCopyCommand extends AbstractBackupReadingCommand {
         }
     }
 
-    /** Copies the backups and then the logs. With --all-missing, it continues after a backup that cannot be copied. */
+    /** Copies the backups and then the logs. Only a fault of a store, or of the one named backup, ends the copy early. */
     private ExitCode copy(Terminal terminal, BackupStore source, BackupStore target, StoreContents contents)
             throws IOException {
         var copier = new StoreCopier(source, target, new DownloadProgressReporter(terminal::printNote));
@@ -104,7 +104,7 @@ final class BackupCopyCommand extends AbstractBackupReadingCommand {
             try {
                 copyBackup(terminal, backup, target, copier);
             } catch (BackupException | BackupStoreException e) {
-                if (!all
+                if ((!all && backup.equals(contents.backups().getLast()))
                         || (e instanceof BackupStoreException refusal
                                 && refusal.kind() != BackupStoreException.FailureKind.UNREADABLE)) {
                     throw e;

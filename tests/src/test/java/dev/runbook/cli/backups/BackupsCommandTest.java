@@ -175,6 +175,20 @@ class BackupsCommandTest {
     }
 
     @Test
+    void copiesSnapshotAndFailsIfItsEarlierHostFilesAreCorrupt() throws Exception {
+        store.addHostFiles(older, "cp1", SigningKey.create(directory));
+        var files = Path.of(prod, older + ".cp1.tar.zst.age");
+        Files.write(files, new byte[(int) Files.size(files)]);
+        var target = directory.resolve("second");
+
+        assertThat(run("copy", prod + "/" + newer, target.toString())
+                        .expect(ExitCode.BAD_INPUT)
+                        .stderr())
+                .contains(files.getFileName() + " is corrupt");
+        assertThat(target.resolve(newer + ".db.json")).exists();
+    }
+
+    @Test
     void failsToCopyFromStoreWithoutBackups() {
         var target = directory.resolve("second").toString();
 
