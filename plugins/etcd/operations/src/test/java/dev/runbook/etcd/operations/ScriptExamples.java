@@ -250,7 +250,8 @@ public final class ScriptExamples {
                 new VerifyLogUnchangedAction("/var/lib/etcd/member/wal", "0.wal", 2, 42),
                 new DisableAuthentication(SCRATCH, SCRATCH.path() + "/snapshot.db", 4242),
                 new StreamSnapshot(ACCESS, Optional.empty(), Path.of("/tmp/snap.db"), MINUTE, Optional.empty()),
-                new BackUpSnapshot(ACCESS, Optional.of("/d/member/snap/db"), TARGET, MINUTE, Optional.empty()),
+                new BackUpSnapshot(
+                        ACCESS, Optional.of("/d/member/snap/db"), TARGET, MINUTE, Optional.empty(), Optional.empty()),
                 new BackUpFiles("kubeadm", List.of("/etc/kubernetes/pki"), List.of(), TARGET, MINUTE),
                 new SystemdUnitAction.StartUnit("etcd.service"),
                 new SystemdUnitAction.StopUnit("etcd.service"),

@@ -23,14 +23,15 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Streams an etcd snapshot to a backup store. {@code database} is the path of the member's database, if known. */
+/** Streams an etcd snapshot to a backup store. The paths are those of the member's database and log, if known. */
 @StoredName("backup.snapshot")
 public record BackUpSnapshot(
         EtcdConnectionConfig access,
         Optional<String> database,
         BackupTarget target,
         Duration deadline,
-        Optional<BackupSide> side)
+        Optional<BackupSide> side,
+        Optional<String> walDirectory)
         implements BackupAction, SnapshotAction {
     @Override
     public String describe() {
@@ -39,7 +40,7 @@ public record BackUpSnapshot(
 
     @Override
     public BackUpSnapshot withTarget(BackupTarget other) {
-        return new BackUpSnapshot(access, database, other, deadline, side);
+        return new BackUpSnapshot(access, database, other, deadline, side, walDirectory);
     }
 
     @Override
@@ -91,8 +92,8 @@ public record BackUpSnapshot(
 
         @Override
         public RemoteWal.Presence findEntry(EndOfLog end) {
-            return action.database()
-                    .map(database -> new RemoteWal(node, database.replaceFirst("/snap/db$", "/wal")).findEntry(end))
+            return action.walDirectory()
+                    .map(directory -> new RemoteWal(node, directory).findEntry(end))
                     .orElse(RemoteWal.Presence.UNKNOWN);
         }
     }

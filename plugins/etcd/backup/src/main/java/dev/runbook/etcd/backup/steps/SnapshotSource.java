@@ -23,6 +23,7 @@ record SnapshotSource(
         String label,
         EtcdConnectionConfig access,
         Optional<String> database,
+        Optional<String> walDirectory,
         BackupSide side,
         boolean isMain) {
     /**
@@ -53,6 +54,7 @@ record SnapshotSource(
                         host.get(),
                         member.access(),
                         Optional.of(member.databasePath()),
+                        Optional.of(member.walPath()),
                         BackupSide.of(answer, side),
                         isMain));
             } else if (!isLimited && side.hasLeader()) {
@@ -66,6 +68,7 @@ record SnapshotSource(
                                 relay.orElseThrow().host(),
                                 access.host(),
                                 access,
+                                Optional.empty(),
                                 Optional.empty(),
                                 BackupSide.of(answer, side),
                                 isMain)));

@@ -299,7 +299,8 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
                     source.database(),
                     target.withStem(name.forSide(sources.indexOf(source)).baseName()),
                     computeSnapshotTimeout(context, source.host()),
-                    Optional.of(source.side())));
+                    Optional.of(source.side()),
+                    source.walDirectory()));
         }
         if (actions.isEmpty()) {
             return planNoOpForHostNotTakingSnapshot(sources, outputs);
