@@ -131,6 +131,7 @@ final class StatusCommand extends AbstractBackupReadingCommand {
         }
         if (statuses.isEmpty()) {
             terminal.printText(BackupName.parseClusterName(url) + ": at risk: the store has no backup");
+            terminal.printText(VerdictFormatter.formatServiceProblems(url));
             printEmptyStoreNote(terminal, source.store().url());
             staleClusters.add("any cluster");
         } else {

@@ -51,12 +51,19 @@ public record DeclaredSettings(CommandEnvironment environment, CommandSpec comma
     }
 
     /** Returns the installed credentials of the store and of sudo that the environment lacks, if this user may read them. */
-    public Map<String, String> readMissingVariables() throws UsageException {
+    public Map<String, String> readMissingVariables() throws UsageException, BackupCryptoException {
         var credentials = findInInventories()
                 .flatMap(settings -> settings.find(Setting.CREDENTIALS))
                 .map(Path::of);
-        if (command.name().equals("protect") && command.findOption("--to").getValue() instanceof String store) {
-            credentials = Optional.of(ServiceLayout.ofStore(store).configDirectory());
+        if (command.name().equals("protect")) {
+            // A repetition writes these variables again, so it would drop any that it had not read.
+            var store = Optional.ofNullable(command.findOption("--to").<String>getValue());
+            if (store.isEmpty() && credentials.isEmpty()) {
+                store = findRecoveryFile().map(RecoveryFile::store);
+            }
+            if (store.isPresent()) {
+                credentials = Optional.of(ServiceLayout.ofStore(store.get()).configDirectory());
+            }
         }
         var variables = credentials.map(DeclaredSettings::readVariables).orElseGet(HashMap::new);
         variables.keySet().removeAll(environment.variables().keySet());
@@ -76,12 +83,20 @@ public record DeclaredSettings(CommandEnvironment environment, CommandSpec comma
         return variables;
     }
 
+    /** A forgotten variable must not turn a command for the cluster of an inventory into one for another cluster. */
+    private Optional<RecoveryFile> findRecoveryFile() throws UsageException, BackupCryptoException {
+        boolean hasStore =
+                findInInventories().flatMap(ProtectionSettings::findStore).isPresent();
+        var identity = Mixins.find(command, BackupKeyOptions.class)
+                .flatMap(options -> hasStore ? options.ageIdentityFile() : options.findIdentityFile(environment));
+        return identity.isPresent() ? RecoveryFile.read(identity.get()) : Optional.empty();
+    }
+
     /** Supplies each value that the command line omits. */
     public void apply() throws UsageException, BackupCryptoException {
         var inventory = findInInventories();
         var keys = Mixins.find(command, BackupKeyOptions.class);
-        var identity = keys.flatMap(options -> options.findIdentityFile(environment));
-        var recovery = identity.isPresent() ? RecoveryFile.read(identity.get()) : Optional.<RecoveryFile>empty();
+        var recovery = findRecoveryFile();
         var settings = inventory.orElse(ProtectionSettings.DEFAULTS);
         if (recovery.isPresent()) {
             var own = recovery.get().toSettings();

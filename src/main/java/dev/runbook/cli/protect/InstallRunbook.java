@@ -60,7 +60,11 @@ record InstallRunbook(ServiceLayout layout, List<ServiceFile> files, Optional<Pa
                     .formatted(file.path(), file.owner(), file.isSecret() ? "0600" : "0644", content));
         }
         steps.add("name: Start the service\n    service: {name: " + layout.name() + ".service, enabled: true, state: "
-                + (files.getLast().isInstalled() ? "started" : "restarted") + "}");
+                + (files.getLast().isInstalled()
+                                && storeDirectory.filter(Files::notExists).isEmpty()
+                        ? "started"
+                        : "restarted")
+                + "}");
         steps.add("name: Wait for the first backup and the log\n    timeout: 2h\n    command: {read_only: true, argv: "
                 + formatWords(List.of("sh", waitScript.toString(), layout.name())) + "}");
         var inputs = files.stream().filter(ServiceFile::isSecret).map(file -> nameInput(file) + ": secret");

@@ -68,6 +68,10 @@ record Installer(Terminal terminal, BackupStoreConnector stores, List<Path> inve
         var renderer = new ServiceFiles(layout, connections, selected.get());
         var allowed = new ArrayList<>(merged.list(Setting.ALLOW));
         boolean mayExpire = allowed.remove(StoreCheck.BACKUPS_EXPIRE);
+        if (mayExpire && allowed.isEmpty()) {
+            // That answer applies to this run, and must not replace the codes that the drills need.
+            installed.ifPresent(own -> allowed.addAll(own.list(Setting.ALLOW)));
+        }
         var settings = renderer.complete(merged.with(Setting.ALLOW, allowed), keys);
         var files = renderer.render(settings, keys);
         var directory = requireUsableByService(url);
@@ -87,7 +91,10 @@ record Installer(Terminal terminal, BackupStoreConnector stores, List<Path> inve
                 check.requireNoExpiry(signers);
             }
         }
-        var code = isInstalled(layout, files) ? ExitCode.DONE : apply(layout, files, directory, settings, keys);
+        var code =
+                isInstalled(layout, files) && directory.filter(Files::notExists).isEmpty()
+                        ? ExitCode.DONE
+                        : apply(layout, files, directory, settings, keys);
         if (code == ExitCode.DONE) {
             code = prove(layout, access, settings, keys);
             describeRecovery(layout, keys, facts.get());
@@ -207,7 +214,8 @@ record Installer(Terminal terminal, BackupStoreConnector stores, List<Path> inve
                     .verdict();
         }
         if (!failure.isEmpty()) {
-            terminal.printNote("runbook: the drill has failed, and the service keeps running:\n" + failure);
+            terminal.printNote("runbook: the drill has failed, and the service keeps running:");
+            failure.lines().forEach(terminal::printNote);
         }
         terminal.printText("");
         terminal.printText(new VerdictFormatter(verdict, url).formatLines(clock.instant()));

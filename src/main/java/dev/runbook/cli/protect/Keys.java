@@ -9,6 +9,7 @@ import dev.runbook.engine.crypto.SshSigner;
 import dev.runbook.engine.formats.io.OwnerOnly;
 import dev.runbook.etcd.history.protection.ProtectionSettings;
 import dev.runbook.etcd.history.protection.RecoveryFile;
+import dev.runbook.etcd.history.protection.ServiceLayout;
 import dev.runbook.etcd.history.protection.Setting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,10 +73,8 @@ record Keys(
             throw new UsageException(file
                     + " is not the recovery file of the installed service; pass that file with --identity, or none");
         }
-        var serviceFile = installed
-                .flatMap(own -> own.find(Setting.IDENTITY))
-                .map(Path::of)
-                .filter(Files::exists);
+        // With `service_key: false`, no setting names this file, but earlier backups are encrypted to it.
+        var serviceFile = Optional.of(ServiceLayout.ofStore(store).serviceKey()).filter(Files::exists);
         return new Keys(
                 recipient,
                 recovery.isPresent()

@@ -70,6 +70,13 @@ final class ProtectionService implements ShippingLoop.Round, AutoCloseable {
                 terminal.environment().findPathVariable("RUNTIME_DIRECTORY").orElse(directory);
         workers = new Workers(terminal, runtimeDirectory.resolve(ServiceLayout.PROBLEMS));
         lastAttempts.put(Duty.DRILL, now().minus(Duty.DRILL.pause()).plus(FIRST_DRILL_DELAY));
+        // The next drill may be a day away, and the temporary cluster of a killed one has every Secret.
+        workers.start(DRILL, this::removeDrills);
+    }
+
+    /** A host that is gone can never be cleaned, so a failure must not prevent later drills. */
+    private void removeDrills() {
+        var _ = workers.attempt("removal of a drill", commands::rollBackUnfinishedRuns);
     }
 
     private Instant now() {
@@ -147,15 +154,23 @@ final class ProtectionService implements ShippingLoop.Round, AutoCloseable {
             start(Duty.BACKUP, () -> backUp(shipper, "it is due"));
         } else if (cluster.findLastAnswer()
                 .current()
-                .filter(side -> Duty.isBackupOutdated(summary, side))
+                // After a restore, the shipper takes its own backup, and a second one would make it wait.
+                .filter(side -> isShipping && Duty.isBackupOutdated(summary, side))
                 .isPresent()) {
             start(Duty.BACKUP, () -> backUp(shipper, "the newest backup does not match the members"));
         } else if (isShipping) {
+            // The shipper may have taken the backup at which this duty has failed.
+            var _ = workers.record(EnumNames.toKebabCase(Duty.BACKUP), Optional.empty());
             Files.write(runtimeDirectory.resolve(ServiceLayout.READY), new byte[0]);
         }
         if (Duty.VERIFICATION.isDue(summary, settings, now)) {
             start(Duty.VERIFICATION, () -> commands.runOnStore("verify", List.of()));
         }
+        // This asks every host, and a frozen one must not delay the next verdict.
+        workers.start("check for other runs", () -> startExclusiveWork(summary, cluster, now));
+    }
+
+    private void startExclusiveWork(StoreSummary summary, InventoryCluster cluster, Instant now) {
         // Pruning could delete the backup that a drill or an operator's restore is reading.
         if (workers.isRunning(DRILL) || cluster.findActiveRun().isPresent()) {
             return;
@@ -201,7 +216,7 @@ final class ProtectionService implements ShippingLoop.Round, AutoCloseable {
     }
 
     private void drill(InventoryCluster cluster, List<String> keyOptions) throws IOException {
-        commands.rollBackUnfinishedRuns();
+        removeDrills();
         var answer = cluster.examine().answer();
         var side = answer.current().filter(_ -> answer.sides().size() == 1);
         if (side.filter(found -> found.listMissingMembers().isEmpty()
@@ -226,7 +241,7 @@ final class ProtectionService implements ShippingLoop.Round, AutoCloseable {
         } finally {
             cancellableDrill.set(null);
             Thread.interrupted();
-            commands.rollBackUnfinishedRuns();
+            removeDrills();
         }
     }
 

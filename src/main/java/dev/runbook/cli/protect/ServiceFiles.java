@@ -58,9 +58,7 @@ record ServiceFiles(ServiceLayout layout, ConnectionOptions connections, Cluster
                         Setting.SIGN_WITH,
                         List.of(directory.resolve("signing.key").toString()))
                 .with(Setting.SIGNED_BY, List.of(keys.toSigner().formatPublicKey()))
-                .with(
-                        Setting.IDENTITY,
-                        hasKey ? List.of(directory.resolve("service.key").toString()) : List.of())
+                .with(Setting.IDENTITY, hasKey ? List.of(layout.serviceKey().toString()) : List.of())
                 .with(Setting.CREDENTIALS, List.of(directory.toString()));
     }
 

@@ -6,6 +6,9 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.OperatorShell;
 import dev.runbook.cli.testing.SampleStore;
 import dev.runbook.cli.testing.SigningKey;
+import dev.runbook.engine.crypto.AgeDecryptionKeys;
+import dev.runbook.engine.crypto.SshSigner;
+import dev.runbook.etcd.history.protection.RecoveryFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,6 +47,22 @@ class DeclaredSettingsTest {
                 .doesNotContain(newer);
         assertThat(shell.run("runbook backups list", ExitCode.BAD_INPUT).stderr())
                 .contains("STORE");
+    }
+
+    @Test
+    void prefersStoreOfInventoryToThatOfRecoveryFileInEnvironment() throws Exception {
+        var store = SampleStore.create(directory);
+        var name = store.add(Instant.now(), "namespace");
+        var shell = declare("store: " + store.directory());
+        var other = Files.createDirectory(directory.resolve("staging"));
+        shell.writeFile(
+                "staging.txt",
+                new RecoveryFile(other.toString(), AgeDecryptionKeys.generate(), SshSigner.generateKey())
+                        .format()
+                        .reveal());
+        shell.export("RUNBOOK_AGE_IDENTITY", directory.resolve("staging.txt"));
+
+        assertThat(shell.run("runbook backups prune -i prod.yml").stdout()).contains("keep    " + name);
     }
 
     @Test

@@ -37,6 +37,10 @@ public record ServiceLayout(String cluster) {
         return configDirectory().resolve("inventory.yml");
     }
 
+    public Path serviceKey() {
+        return configDirectory().resolve("service.key");
+    }
+
     public Path runtimeDirectory() {
         return Path.of("/run", name());
     }

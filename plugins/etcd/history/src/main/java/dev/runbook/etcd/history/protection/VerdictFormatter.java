@@ -46,10 +46,9 @@ public record VerdictFormatter(ProtectionVerdict verdict, String store) {
                         + base.lastCheck()
                                 .map(check -> formatAge(check.at(), now))
                                 .orElse("never")));
-        if (verdict.risk().isPresent()) {
-            readServiceProblems().forEach(problem -> lines.add("  The service on this machine reports: " + problem));
-            findFix().ifPresent(fix -> lines.add("  next: " + fix));
-        }
+        // A failed drill, heartbeat or pruning leaves no trace in the store.
+        lines.addAll(formatServiceProblems(store));
+        findFix().ifPresent(fix -> lines.add("  next: " + fix));
         return lines;
     }
 
@@ -58,10 +57,13 @@ public record VerdictFormatter(ProtectionVerdict verdict, String store) {
     }
 
     /** A service cannot tell the store that it cannot write to the store. */
-    private List<String> readServiceProblems() {
+    public static List<String> formatServiceProblems(String store) {
         try {
             return Files.readAllLines(
-                    ServiceLayout.ofStore(store).runtimeDirectory().resolve(ServiceLayout.PROBLEMS));
+                            ServiceLayout.ofStore(store).runtimeDirectory().resolve(ServiceLayout.PROBLEMS))
+                    .stream()
+                    .map(problem -> "  The service on this machine reports: " + problem)
+                    .toList();
         } catch (IOException _) {
             return List.of();
         }
