@@ -50,6 +50,12 @@ record InstallRunbook(ServiceLayout layout, List<ServiceFile> files, Optional<Pa
                 .ifPresent(directory -> steps.add(formatLastingCommand(
                         "Create the store",
                         List.of("install", "-d", "-o", JobUser.NAME, "-m", "0700", directory.toString()))));
+        // A revert refuses to remove a directory that also has the files of a later cluster.
+        var shared = layout.configDirectory().resolveSibling("");
+        if (Files.notExists(shared)) {
+            steps.add(formatLastingCommand(
+                    "Create " + shared, List.of("install", "-d", "-m", "0755", shared.toString())));
+        }
         steps.add("name: Create the directory of the service\n    file: {path: " + layout.configDirectory()
                 + ", state: directory, mode: '0755'}");
         for (var file : files) {
