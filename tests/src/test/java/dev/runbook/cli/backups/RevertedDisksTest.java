@@ -49,6 +49,8 @@ class RevertedDisksTest {
             site.write();
             site.write();
             ship(site, store);
+            // A restarted shipper ends the log with a piece that has no entries.
+            ship(site, store);
             long shipped = site.states.lastKey();
 
             var all = site.listRunning();

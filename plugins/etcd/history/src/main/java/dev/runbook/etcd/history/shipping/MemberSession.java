@@ -69,7 +69,9 @@ final class MemberSession implements AutoCloseable {
             // etcd raises its revision just before its applied index, so the revision may be that of the next entry.
             boolean mayBeAhead = hasLaterEntries && appender.lastIndex() == status.raftAppliedIndex();
             long revision = status.revision() - (mayBeAhead ? 1 : 0);
-            appender.publish(revision, time, recentWrites.sample(client, published.revision(), revision));
+            // The first round has read the segment from its start, and its piece must keep the earlier samples.
+            long previous = isFirst ? 0 : published.revision();
+            appender.publish(revision, time, recentWrites.sample(client, previous, revision));
         }
     }
 
