@@ -69,7 +69,9 @@ public record SegmentDownload(Node node, String path) {
     /** Returns empty if the copy is of another log, as after a restore with the same cluster token. */
     private Optional<MemorySegment> append(FileChannel copy) throws IOException {
         var known = trimZeros(map(copy));
-        if (known.byteSize() > 0 && known.byteSize() > readSize()) {
+        // The segment may grow or be purged during the download.
+        long size = readSize();
+        if (known.byteSize() > size) {
             return Optional.empty();
         }
         long start = Math.max(0, known.byteSize() - OVERLAP_BYTES);
@@ -80,7 +82,7 @@ public record SegmentDownload(Node node, String path) {
             }
             // A lost connection would otherwise look like the end of the log.
             var end = copyRest(source, copy, known.byteSize());
-            if (end.isPresent() && end.getAsLong() < readSize()) {
+            if (end.isPresent() && end.getAsLong() < size) {
                 throw new IOException("the download of " + path + " ended early");
             }
             return Optional.of(map(copy));
