@@ -8,6 +8,7 @@ import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.formats.text.ByteSizeFormatter;
 import dev.runbook.engine.formats.text.CountFormatter;
+import dev.runbook.etcd.backup.BackupName;
 import dev.runbook.etcd.backup.catalog.Backup;
 import dev.runbook.etcd.backup.catalog.BackupException;
 import dev.runbook.etcd.backup.catalog.BackupJsonOutput;
@@ -19,6 +20,7 @@ import dev.runbook.etcd.history.store.HiddenBackups;
 import dev.runbook.etcd.history.store.StoreContents;
 import dev.runbook.etcd.history.store.StoreCopier;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -91,7 +93,17 @@ final class BackupCopyCommand extends AbstractBackupReadingCommand {
             requireEncryption(copier.findUnencrypted(contents));
         }
         var result = ExitCode.DONE;
+        var lacking = new HashSet<BackupName>();
         for (var backup : contents.backups()) {
+            lacking.add(backup.name());
+            var missing = contents.listBeforeLoss(backup).stream()
+                    .filter(earlier -> lacking.contains(earlier.name()))
+                    .findFirst();
+            if (missing.isPresent()) {
+                terminal.printNote(describeHiddenLoss(source, backup, missing.get()));
+                result = ExitCode.BAD_INPUT;
+                continue;
+            }
             if (all && backup.findProblem().isPresent()) {
                 terminal.printNote("skipping " + backup.name().baseName() + ": "
                         + backup.findProblem().get());
@@ -103,6 +115,7 @@ final class BackupCopyCommand extends AbstractBackupReadingCommand {
             }
             try {
                 copyBackup(terminal, backup, target, copier);
+                lacking.remove(backup.name());
             } catch (BackupException | BackupStoreException e) {
                 if ((!all && backup.equals(contents.backups().getLast()))
                         || (e instanceof BackupStoreException refusal
@@ -121,6 +134,15 @@ final class BackupCopyCommand extends AbstractBackupReadingCommand {
             }
         }
         return result;
+    }
+
+    private static String describeHiddenLoss(BackupStore source, Backup backup, Backup earlier) {
+        return "runbook: " + backup.name().baseName() + " was not copied, because it lacks writes of "
+                + earlier.name().baseName()
+                + ", and would become `latest` without that backup. To accept that loss, run "
+                + SuggestedCommand.of("backups", "accept", backup.formatLocationIn(source.urlWithOptions()))
+                        .inBackticks()
+                + ", and copy again";
     }
 
     private static void requireEncryption(Optional<String> unencrypted) throws BackupException {

@@ -102,7 +102,7 @@ final class StoredBackupDrill {
             var startTime = clock.instant();
             var file = directory.path().resolve(backup.name().baseName() + ".db");
             var source = opened.source();
-            var until = source.readLog(source.readClusterOf(backup)).points().findDrillTarget(backup);
+            var until = source.readLogOf(backup).points().findDrillTarget(backup);
             if (until.isEmpty()) {
                 command.stores
                         .createFetcher(opened.store(), terminal::printNote)

@@ -189,6 +189,24 @@ class BackupsCommandTest {
     }
 
     @Test
+    void copiesNoBackupAfterLossWithoutTheOneBeforeIt() throws Exception {
+        var behind = store.add(now.minus(Duration.ofHours(1)), "namespace");
+        damageAndVerify(newer);
+        var target = directory.resolve("second");
+
+        assertThat(run("copy", prod + "/" + behind, target.toString())
+                        .expect(ExitCode.BAD_INPUT)
+                        .stderr())
+                .contains("`runbook backups accept " + prod + "/" + behind + "`");
+        run("copy", prod, target.toString(), "--all-missing").expect(ExitCode.BAD_INPUT);
+        assertThat(target.resolve(behind + ".db.json")).doesNotExist();
+
+        run("accept", prod + "/" + behind).expect(ExitCode.DONE);
+        run("copy", prod + "/" + behind, target.toString()).expect(ExitCode.DONE);
+        assertThat(target.resolve(behind + ".db.json")).exists();
+    }
+
+    @Test
     void failsToCopyFromStoreWithoutBackups() {
         var target = directory.resolve("second").toString();
 

@@ -100,7 +100,7 @@ public record LatestBackup(
             if (found.backup().isEncrypted() && access.readAgeIdentities().equals(AgeDecryptionKeys.NONE)) {
                 keyOptions.addAll(List.of("--identity", "KEY_FILE"));
             }
-            var log = source.readLog(source.readClusterOf(found.backup()));
+            var log = source.readLogOf(found.backup());
             log.checkNewestPieces(source.store(), StoredLog.CHECKED_BYTES);
             var all = new ArrayList<>(List.of(found.backup()));
             for (var name : found.uncontinued()) {

@@ -256,7 +256,7 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
         if (log == null) {
             try (var source = open(local)) {
                 var backup = Objects.requireNonNull(backups.get(local));
-                log = source.readLog(source.readClusterOf(backup));
+                log = source.readLogOf(backup);
                 try {
                     log.addEarlierVersions(source.store());
                 } catch (BackupStoreException e) {
@@ -294,9 +294,7 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
                     .points()
                     .findEndOfLogAfter(backup);
             // Only the other manifests show a loss, or that a later history is of an obsolete side.
-            return end.isEmpty()
-                    ? end
-                    : source.readLog(source.readClusterOf(backup)).points().findEndOfLogAfter(backup);
+            return end.isEmpty() ? end : source.readLogOf(backup).points().findEndOfLogAfter(backup);
         }
     }
 

@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 public record StoreContents(List<Backup> backups, SequencedMap<StoredLog, List<LogPiece>> logs) {
     /** Selects a backup with everything that its restore needs. */
     public static StoreContents of(StoreSource source, Backup backup) throws IOException {
-        var cluster = source.readClusterOf(backup);
-        var log = source.readLog(cluster);
+        var log = source.readLogOf(backup);
+        var cluster = log.points().cluster();
         if (backup.isHidden()) {
             log.addEarlierVersions(source.store());
         }
@@ -28,7 +28,7 @@ public record StoreContents(List<Backup> backups, SequencedMap<StoredLog, List<L
         return new StoreContents(backups, new LinkedHashMap<>(Map.of(log, pieces)));
     }
 
-    /** Selects the complete parts of all backups, newest first, and the whole logs. */
+    /** Selects the complete parts of all backups, newest first apart from {@link #listBeforeLoss}, and the whole logs. */
     public static StoreContents ofAll(StoreSource source) throws IOException {
         var catalog = source.readCatalog();
         var logs = new LinkedHashMap<StoredLog, List<LogPiece>>();
@@ -38,7 +38,18 @@ public record StoreContents(List<Backup> backups, SequencedMap<StoredLog, List<L
                     log,
                     log.points().listHistories().stream().flatMap(List::stream).toList());
         }
-        return new StoreContents(
-                catalog.streamBackups().map(Backup::withCompleteParts).toList(), logs);
+        var backups = catalog.clusters().stream()
+                .flatMap(cluster -> cluster.backups().stream()
+                        .flatMap(
+                                backup -> Stream.concat(cluster.losses().listOpen(backup).stream(), Stream.of(backup))))
+                .distinct();
+        return new StoreContents(backups.map(Backup::withCompleteParts).toList(), logs);
+    }
+
+    /** Returns the backups that are copied before another one, because its copy would become {@code latest} without them. */
+    public List<Backup> listBeforeLoss(Backup backup) {
+        return logs.keySet().stream()
+                .flatMap(log -> log.points().cluster().losses().listOpen(backup).stream())
+                .toList();
     }
 }

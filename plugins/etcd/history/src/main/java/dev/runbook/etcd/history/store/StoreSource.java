@@ -42,6 +42,11 @@ public record StoreSource(BackupStore store, Optional<AllowedSigners> signers, I
         return new StoredLog(this, readOwnCluster(), "").list(store);
     }
 
+    /** Lists the log next to one backup. Copies can leave the backups of a cluster in two directories, each with a log. */
+    public StoredLog readLogOf(Backup backup) throws IOException {
+        return new StoredLog(this, readClusterOf(backup), backup.directory()).list(store);
+    }
+
     /** Lists the log next to the backups of a cluster. Without a backup, nothing shows which pieces are authentic or needed. */
     public StoredLog readLog(ClusterBackups cluster) throws IOException {
         return cluster.backups().isEmpty()
