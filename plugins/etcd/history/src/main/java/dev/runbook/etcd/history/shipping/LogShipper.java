@@ -82,6 +82,7 @@ public final class LogShipper implements AutoCloseable {
     private volatile Set<String> backedUpKeys = Set.of();
     private volatile Instant lastBackup = Instant.EPOCH;
     private volatile Duration backupPause = Duration.ZERO;
+    private volatile Optional<String> backupFailure = Optional.empty();
 
     /**
      * Creates a shipper.
@@ -383,12 +384,17 @@ public final class LogShipper implements AutoCloseable {
         var run = cluster.findActiveRun();
         if (run.isPresent() || !hasPassed(lastBackup, backupPause)) {
             throw new IOException("a backup is needed because " + reason + ", and waits "
-                    + run.map(id -> "for run " + id).orElse("until " + LogClock.format(lastBackup.plus(backupPause))));
+                    + run.map(id -> "for run " + id).orElse("until " + LogClock.format(lastBackup.plus(backupPause)))
+                    + backupFailure.map(cause -> ". The last one has failed: " + cause).orElse(""));
         }
         note("Taking a backup, because " + reason + ".");
         try {
             cluster.backUp();
             backedUpKeys = found.keyChecksums();
+            backupFailure = Optional.empty();
+        } catch (IOException e) {
+            backupFailure = Optional.of(describe(e));
+            throw e;
         } finally {
             lastBackup = clock.instant();
             backupPause = Duration.ofSeconds(Math.clamp(
