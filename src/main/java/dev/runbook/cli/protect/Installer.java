@@ -84,10 +84,11 @@ record Installer(Terminal terminal, BackupStoreConnector stores, List<Path> inve
             var check = new StoreCheck(store, settings, environment.clock().instant());
             var signers = keys.toSigner().toAllowedSigners();
             check.requireSameCluster(facts.get().findCurrent(), signers);
-            if (!mayExpire
-                    && !installed
-                            .map(ProtectionSettings::toRetentionPolicy)
-                            .equals(Optional.of(settings.toRetentionPolicy()))) {
+            boolean keepsRetention = installed
+                    .filter(old -> old.toRetentionPolicy().equals(settings.toRetentionPolicy())
+                            && old.get(Setting.KEEP_LOG).equals(settings.get(Setting.KEEP_LOG)))
+                    .isPresent();
+            if (!mayExpire && !keepsRetention) {
                 check.requireNoExpiry(signers);
             }
         }

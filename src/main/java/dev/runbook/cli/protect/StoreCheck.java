@@ -13,8 +13,11 @@ import dev.runbook.etcd.history.protection.ProtectionStatus;
 import dev.runbook.etcd.history.protection.Setting;
 import dev.runbook.etcd.history.protection.StoreSummary;
 import dev.runbook.etcd.history.select.BackupRetention;
+import dev.runbook.etcd.history.select.LogRetention;
+import dev.runbook.etcd.history.select.RecoverablePoints;
 import dev.runbook.etcd.history.store.StoreSource;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -55,19 +58,37 @@ record StoreCheck(BackupStore store, ProtectionSettings settings, Instant now) {
     }
 
     void requireNoExpiry(AllowedSigners signers) throws IOException, UsageException {
+        var source = new StoreSource(store, Optional.of(signers), now);
+        var cluster = ProtectionStatus.readCluster(source);
         var expired = new BackupRetention(settings.toRetentionPolicy(), List.of(), now)
-                .decide(ProtectionStatus.readCluster(new StoreSource(store, Optional.of(signers), now))).stream()
+                .decide(cluster).stream()
                         .filter(decision -> !decision.kept())
                         .map(decision -> decision.backup().name().baseName())
                         .toList();
         if (!expired.isEmpty()) {
-            throw new UsageException(Problem.onCommandLine(
-                    BACKUPS_EXPIRE,
-                    "the service would delete these backups: " + String.join(", ", expired),
-                    "to keep them, raise keep_daily or keep_weekly with -e, or choose another directory. To delete them, run "
-                            + SuggestedCommand.repeatWith("allow=" + BACKUPS_EXPIRE)
-                                    .inBackticks()));
+            throw refuseExpiry("these backups: " + String.join(", ", expired), "keep_daily or keep_weekly");
         }
+        var points = source.readLog(cluster).points();
+        // Any retention deletes the pieces before the oldest backup, from which nothing can be restored.
+        if (countExpiredPieces(points, settings.getDuration(Setting.KEEP_LOG))
+                > countExpiredPieces(points, Duration.between(Instant.EPOCH, now))) {
+            throw refuseExpiry("the pieces of the log that are older than " + settings.get(Setting.KEEP_LOG), "keep_log");
+        }
+    }
+
+    private static int countExpiredPieces(RecoverablePoints points, Duration retention) throws IOException {
+        return new LogRetention(points, points.cluster().backups(), retention)
+                .decide(_ -> false, _ -> false)
+                .expired()
+                .size();
+    }
+
+    private static UsageException refuseExpiry(String objects, String setting) {
+        return new UsageException(Problem.onCommandLine(
+                BACKUPS_EXPIRE,
+                "the service would delete " + objects,
+                "to keep them, raise " + setting + " with -e, or choose another directory. To delete them, run "
+                        + SuggestedCommand.repeatWith("allow=" + BACKUPS_EXPIRE).inBackticks()));
     }
 
     /**
