@@ -92,6 +92,19 @@ final class StoredBackupDrill {
                         new ApplyWorkflow.ApplySettings(true, false, false));
     }
 
+    /** Otherwise, the verdict would stay "protected" until the drill is overdue. */
+    private void recordFailure(
+            BackupVerifyCommand command, Terminal terminal, BackupHandle opened, ExitCode code, String result)
+            throws IOException {
+        if (code != ExitCode.INTERRUPTED) {
+            var now = environment.clock().instant().truncatedTo(ChronoUnit.MILLIS);
+            var _ = command.recordResult(
+                    terminal,
+                    opened,
+                    BackupCheckResult.ofFailedDrill(opened.backup().name(), now, result));
+        }
+    }
+
     private ExitCode runDrill(BackupVerifyCommand command, ReportCollector reporting, Clock clock)
             throws IOException, UsageException {
         var terminal = reporting.terminal();
@@ -110,6 +123,7 @@ final class StoredBackupDrill {
             } else {
                 var replayed = replay(command, reporting, backup, until.get(), directory, file);
                 if (replayed != ExitCode.DONE) {
+                    recordFailure(command, terminal, opened, replayed, "the shipped log could not be replayed");
                     return replayed;
                 }
             }
@@ -127,6 +141,7 @@ final class StoredBackupDrill {
                         "The backup was not marked as failed, because a problem on the host may have caused the drill"
                                 + " to fail. To check only the backup, run `runbook backups verify "
                                 + command.location + "`.");
+                recordFailure(command, terminal, opened, code, "no temporary cluster was verified");
                 return code;
             }
             var elapsed = Duration.between(startTime, clock.instant()).truncatedTo(ChronoUnit.MILLIS);

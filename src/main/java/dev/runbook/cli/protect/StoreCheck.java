@@ -72,7 +72,8 @@ record StoreCheck(BackupStore store, ProtectionSettings settings, Instant now) {
         // Any retention deletes the pieces before the oldest backup, from which nothing can be restored.
         if (countExpiredPieces(points, settings.getDuration(Setting.KEEP_LOG))
                 > countExpiredPieces(points, Duration.between(Instant.EPOCH, now))) {
-            throw refuseExpiry("the pieces of the log that are older than " + settings.get(Setting.KEEP_LOG), "keep_log");
+            throw refuseExpiry(
+                    "the pieces of the log that are older than " + settings.get(Setting.KEEP_LOG), "keep_log");
         }
     }
 

@@ -9,6 +9,7 @@ import dev.runbook.cli.testing.CliRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -162,6 +163,12 @@ class TrialApiServerTest {
         assertThat(metrics)
                 .content()
                 .contains("api_server_tested{cluster=\"prod\"} 1", "api_server_passed{cluster=\"prod\"} 1");
+
+        var failing = new ArrayList<>(verify);
+        failing.addAll(List.of("-e", "work_dir=/proc"));
+        assertThat(host.runCli(failing).stderr()).contains("The backup was not marked as failed");
+        host.cli().run(status).expect(ExitCode.DONE);
+        assertThat(metrics).content().contains("check_passed{cluster=\"prod\",kind=\"drilled\"} 0");
 
         host.run("mv /usr/bin/nsenter /root");
         try {

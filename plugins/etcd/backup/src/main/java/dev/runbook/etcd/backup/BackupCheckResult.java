@@ -23,6 +23,11 @@ public record BackupCheckResult(
         Optional<TrialResult> trial) {
     public static final int FORMAT = 1;
 
+    public static BackupCheckResult ofFailedDrill(BackupName backup, Instant at, String result) {
+        return new BackupCheckResult(
+                FORMAT, backup.baseName(), CheckLevel.DRILLED, at, false, result, Optional.empty(), Optional.empty());
+    }
+
     /** What the trial API server of a successful drill has found. */
     public enum TrialResult {
         /** The server became ready, and listed every stored resource. */

@@ -77,8 +77,11 @@ public record Backup(
         return objects.stream().mapToLong(StoredObject::size).sum();
     }
 
+    /** A failed drill does not count, because its host may be the cause, and the backup may still be the best one. */
     public Optional<BackupCheckResult> lastCheck() {
-        return checks.isEmpty() ? Optional.empty() : Optional.of(checks.getLast());
+        return checks.reversed().stream()
+                .filter(check -> check.passed() || check.kind() != BackupCheckResult.CheckLevel.DRILLED)
+                .findFirst();
     }
 
     /** Returns whether the backup has been checked, and its last check has failed. */

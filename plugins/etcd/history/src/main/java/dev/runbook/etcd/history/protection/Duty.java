@@ -51,7 +51,9 @@ public enum Duty {
             case DRILL ->
                 readable.isPresent()
                         && ProtectionVerdict.isOlder(
-                                store.findLastDrill().map(BackupCheckResult::at),
+                                store.findLastDrill()
+                                        .filter(_ -> store.findFailedDrill().isEmpty())
+                                        .map(BackupCheckResult::at),
                                 settings.getDuration(Setting.DRILL_INTERVAL),
                                 now);
             // Pruning changes nothing unless something has expired, and a full store needs it whatever the verdict.

@@ -36,6 +36,7 @@ public record ProtectionVerdict(StoreSummary store, Optional<Risk> risk) {
         KEYS_MISSING,
         TOO_OLD,
         HOST_FILES_MISSING,
+        DRILL_FAILED,
         DRILL_OVERDUE,
         OBJECTS_UNREADABLE
     }
@@ -98,6 +99,7 @@ public record ProtectionVerdict(StoreSummary store, Optional<Risk> risk) {
                         .filter(count -> count > 0)
                         .map(count -> "the newest backup lacks the certificates and keys of "
                                 + CountFormatter.format(count, "host"));
+            case DRILL_FAILED -> store.findFailedDrill().map(failed -> "the last drill has failed: " + failed.result());
             // One missed drill is no risk, because a drill gives way to every run of an operator.
             case DRILL_OVERDUE ->
                 Optional.of(drill.isEmpty() ? "no drill has passed" : "the drill is overdue")

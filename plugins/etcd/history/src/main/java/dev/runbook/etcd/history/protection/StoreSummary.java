@@ -98,6 +98,14 @@ public record StoreSummary(
                 .findFirst();
     }
 
+    /** Returns the newest drill if it has failed. */
+    public Optional<BackupCheckResult> findFailedDrill() {
+        return checks.reversed().stream()
+                .filter(check -> check.kind() == BackupCheckResult.CheckLevel.DRILLED)
+                .findFirst()
+                .filter(check -> !check.passed());
+    }
+
     /** Returns the number of members whose host files a backup lacks. */
     static int countMissingHostFiles(Backup backup) {
         int members = backup.findSnapshotContent()

@@ -46,7 +46,7 @@ public record VerdictFormatter(ProtectionVerdict verdict, String store) {
                         + base.lastCheck()
                                 .map(check -> formatAge(check.at(), now))
                                 .orElse("never")));
-        // A failed drill, heartbeat or pruning leaves no trace in the store.
+        // A skipped drill, or a failed heartbeat or pruning, leaves no trace in the store.
         lines.addAll(formatServiceProblems(store));
         findFix().ifPresent(fix -> lines.add("  next: " + fix));
         return lines;
@@ -85,7 +85,7 @@ public record VerdictFormatter(ProtectionVerdict verdict, String store) {
             case NO_BACKUP, NOT_ENCRYPTED, NO_LOG -> "run " + protect + ". If you have done that: " + service;
             case BACKUP_DAMAGED, LOG_HAS_GAP, KEYS_MISSING, TOO_OLD -> service;
             case HOST_FILES_MISSING -> "bring those hosts back. If the cluster has other hosts now, run " + protect;
-            case DRILL_OVERDUE -> "run " + drill;
+            case DRILL_FAILED, DRILL_OVERDUE -> "run " + drill;
             case OBJECTS_UNREADABLE ->
                 "repair the objects that " + drill + " names, or add trial-found-errors to the setting `allow`";
         });

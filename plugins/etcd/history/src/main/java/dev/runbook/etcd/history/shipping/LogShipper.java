@@ -385,7 +385,9 @@ public final class LogShipper implements AutoCloseable {
         if (run.isPresent() || !hasPassed(lastBackup, backupPause)) {
             throw new IOException("a backup is needed because " + reason + ", and waits "
                     + run.map(id -> "for run " + id).orElse("until " + LogClock.format(lastBackup.plus(backupPause)))
-                    + backupFailure.map(cause -> ". The last one has failed: " + cause).orElse(""));
+                    + backupFailure
+                            .map(cause -> ". The last one has failed: " + cause)
+                            .orElse(""));
         }
         note("Taking a backup, because " + reason + ".");
         try {

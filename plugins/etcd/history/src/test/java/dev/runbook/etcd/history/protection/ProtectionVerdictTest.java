@@ -100,7 +100,13 @@ class ProtectionVerdictTest {
                 Optional.of(new LossReport("/prod", "b", List.of("a"), Optional.empty(), new TreeMap<>()))
                         .filter(_ -> fault.equals("loss")),
                 Optional.of("a split").filter(_ -> fault.equals("split")),
-                fault.equals("no drill") ? List.of(check) : List.of(drill, check));
+                switch (fault) {
+                    case "no drill" -> List.of(check);
+                    case "failed drill" -> List.of(drill, check, BackupCheckResult.ofFailedDrill(name, NOW, ""));
+                    case "repeated drill" ->
+                        List.of(BackupCheckResult.ofFailedDrill(name, Instant.EPOCH, ""), drill, check);
+                    default -> List.of(drill, check);
+                });
     }
 
     private static BackupPart createPart(
@@ -138,6 +144,8 @@ class ProtectionVerdictTest {
         "stale,              AT_RISK, TOO_OLD",
         "future,             AT_RISK, TOO_OLD",
         "host missing,       AT_RISK, HOST_FILES_MISSING",
+        "failed drill,       AT_RISK, DRILL_FAILED",
+        "repeated drill,     PROTECTED,",
         "no drill,           AT_RISK, DRILL_OVERDUE",
         "old drill,          AT_RISK, DRILL_OVERDUE",
         "unreadable objects, AT_RISK, OBJECTS_UNREADABLE"
@@ -160,6 +168,7 @@ class ProtectionVerdictTest {
         "new service key, BACKUP PRUNING",
         "old check,       VERIFICATION PRUNING",
         "missed drill,    DRILL PRUNING",
+        "failed drill,    DRILL PRUNING",
         "no drill,        DRILL PRUNING"
     })
     void derivesDueDutiesFromStore(String fault, String duties) {
