@@ -7,6 +7,9 @@ import dev.runbook.cli.testing.CommandsInSource;
 import dev.runbook.cli.testing.SourceTexts;
 import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.language.schema.JsonSchemas;
+import dev.runbook.etcd.history.protection.ProtectionStatus;
+import dev.runbook.etcd.history.protection.Setting;
+import java.time.Instant;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -15,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -42,6 +46,9 @@ class HintsTest {
     /** The options of other tools, such as etcd, Kubernetes, kubectl, k3s, crictl, sops and shell commands. */
     private static final Set<String> THIRD_PARTY_OPTIONS = Set.of(
             "--now",
+            "--system",
+            "--home-dir",
+            "--shell",
             "--print-architecture",
             "--replicas",
             "--ignore-daemonsets",
@@ -266,7 +273,9 @@ class HintsTest {
             }
         }
         known += Files.readString(
-                CliRunner.home().resolve("plugins/etcd/backup/src/test/resources/backup/metrics.prom"));
+                CliRunner.home().resolve("plugins/etcd/history/src/test/resources/backup/metrics.prom"));
+        known += ProtectionStatus.renderMetrics(List.of(), Instant.EPOCH);
+        known += Stream.of(Setting.values()).map(Setting::key).toList();
         var others = Set.of(
                 "known_hosts",
                 "authorized_keys",

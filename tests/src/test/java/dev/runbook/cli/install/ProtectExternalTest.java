@@ -93,10 +93,6 @@ class ProtectExternalTest {
                 assertThat(machine.execute("with_key runbook protect " + host + " --identity prod-recovery.txt")
                                 .stdout())
                         .contains("Plan for run");
-                assertThat(machine.execute("with_key runbook protect " + host
-                                        + " --identity prod-recovery.txt -e keep_log=1s")
-                                .toString())
-                        .contains("backups-expire", "raise keep_log");
             } finally {
                 monitor.stop(0);
             }

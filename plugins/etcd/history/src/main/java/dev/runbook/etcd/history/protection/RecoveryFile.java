@@ -1,5 +1,6 @@
 package dev.runbook.etcd.history.protection;
 
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.crypto.AgeDecryptionKeys;
@@ -59,13 +60,16 @@ public record RecoveryFile(String store, AgeDecryptionKeys key, SensitiveString 
     }
 
     public SensitiveString format() {
+        // The file outlives this machine, so its command has no option of this invocation.
+        var restore = SuggestedCommand.of("apply", "restore-elsewhere", "-i", "INVENTORY", "--identity", "THIS_FILE")
+                .format(SuggestedCommand.Invocation.NONE);
         var comments = """
                 %s
                 This file decrypts every backup in the store. Keep it secret, and away from the cluster and from the machine that protects it.
-                To restore on new hosts: runbook apply restore-elsewhere -i INVENTORY --identity THIS_FILE
+                To restore on new hosts: %s
                 store: %s
                 %s
-                """.formatted(HEADER, store, signingKey.reveal().strip());
+                """.formatted(HEADER, restore, store, signingKey.reveal().strip());
         return new SensitiveString(
                 comments.lines().map(line -> "# " + line + "\n").collect(Collectors.joining())
                         + key.format().reveal());
