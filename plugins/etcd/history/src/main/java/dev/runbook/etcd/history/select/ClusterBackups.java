@@ -114,7 +114,7 @@ public record ClusterBackups(String name, List<Backup> backups, List<Backup> rem
      * {@code latest} despite an open loss. Host files precede their snapshot, so that an interrupted copy has them.
      */
     public List<Backup> listNeededBy(Backup backup) {
-        return Stream.concat(losses().listOpen(backup).stream(), Stream.of(backup))
+        return Stream.concat(losses().listOpen(backup).reversed().stream(), Stream.of(backup))
                 .flatMap(base -> Stream.concat(findHostFiles(base).stream(), Stream.of(base)))
                 .filter(other -> !other.name().equals(backup.name()))
                 .distinct()

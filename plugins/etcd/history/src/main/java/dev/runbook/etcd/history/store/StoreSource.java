@@ -39,19 +39,23 @@ public record StoreSource(BackupStore store, Optional<AllowedSigners> signers, I
 
     /** Lists the log in the directory of this store, even if it has no backup. */
     public StoredLog readOwnLog() throws IOException {
-        return new StoredLog(this, readOwnCluster(), "").list(store);
+        return readLog(readOwnCluster(), "");
     }
 
     /** Lists the log next to one backup. Copies can leave the backups of a cluster in two directories, each with a log. */
     public StoredLog readLogOf(Backup backup) throws IOException {
-        return new StoredLog(this, readClusterOf(backup), backup.directory()).list(store);
+        return readLog(readClusterOf(backup), backup.directory());
     }
 
     /** Lists the log next to the backups of a cluster. Without a backup, nothing shows which pieces are authentic or needed. */
     public StoredLog readLog(ClusterBackups cluster) throws IOException {
         return cluster.backups().isEmpty()
                 ? new StoredLog(this, cluster, "")
-                : new StoredLog(this, cluster, cluster.backups().getFirst().directory()).list(store);
+                : readLog(cluster, cluster.backups().getFirst().directory());
+    }
+
+    StoredLog readLog(ClusterBackups cluster, String directory) throws IOException {
+        return new StoredLog(this, cluster, directory).list(store);
     }
 
     @Override
