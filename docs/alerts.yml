@@ -71,8 +71,8 @@ groups:
         annotations:
           summary: "{{ $labels.cluster }}: the most recently {{ $labels.kind }} backup failed its check"
           description: >-
-            This backup may not restore the cluster. Read the check result that is stored next to the backup,
-            then take a new backup and check it.
+            This backup may not restore the cluster. Read the check result that is stored next to the backup.
+            After a verification, take a new backup and check it. After a drill, repeat the drill to see the cause.
 
       - alert: RunbookBackupUnreadableByKubernetes
         expr: runbook_backup_drill_api_server_passed == 0

@@ -4,7 +4,8 @@ set -eu
 unit=$1
 failures=0
 until [ -e "/run/$unit/ready" ]; do
-    if [ -s "/run/$unit/problems" ]; then failures=$((failures + 1)); else failures=0; fi
+    # A drill can never be removed from a host that is gone, which must not prevent the protection of its successor.
+    if grep -qsv '^the removal of a drill ' "/run/$unit/problems"; then failures=$((failures + 1)); else failures=0; fi
     if [ "$failures" -ge 30 ]; then
         cat -- "/run/$unit/problems" >&2
         exit 1

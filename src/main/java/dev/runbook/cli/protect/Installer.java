@@ -85,7 +85,8 @@ record Installer(Terminal terminal, BackupStoreConnector stores, List<Path> inve
             var signers = keys.toSigner().toAllowedSigners();
             check.requireSameCluster(facts.get().findCurrent(), signers);
             boolean keepsRetention = installed
-                    .filter(old -> old.toRetentionPolicy().equals(settings.toRetentionPolicy())
+                    .filter(old -> old.findStore().equals(settings.findStore())
+                            && old.toRetentionPolicy().equals(settings.toRetentionPolicy())
                             && old.get(Setting.KEEP_LOG).equals(settings.get(Setting.KEEP_LOG)))
                     .isPresent();
             if (!mayExpire && !keepsRetention) {

@@ -14,10 +14,8 @@ import dev.runbook.etcd.history.protection.Setting;
 import dev.runbook.etcd.history.protection.StoreSummary;
 import dev.runbook.etcd.history.select.BackupRetention;
 import dev.runbook.etcd.history.select.LogRetention;
-import dev.runbook.etcd.history.select.RecoverablePoints;
 import dev.runbook.etcd.history.store.StoreSource;
 import java.io.IOException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -69,19 +67,10 @@ record StoreCheck(BackupStore store, ProtectionSettings settings, Instant now) {
             throw refuseExpiry("these backups: " + String.join(", ", expired), "keep_daily or keep_weekly");
         }
         var points = source.readLog(cluster).points();
-        // Any retention deletes the pieces before the oldest backup, from which nothing can be restored.
-        if (countExpiredPieces(points, settings.getDuration(Setting.KEEP_LOG))
-                > countExpiredPieces(points, Duration.between(Instant.EPOCH, now))) {
+        if (new LogRetention(points, cluster.backups(), settings.getDuration(Setting.KEEP_LOG)).shortensPeriods()) {
             throw refuseExpiry(
                     "the pieces of the log that are older than " + settings.get(Setting.KEEP_LOG), "keep_log");
         }
-    }
-
-    private static int countExpiredPieces(RecoverablePoints points, Duration retention) throws IOException {
-        return new LogRetention(points, points.cluster().backups(), retention)
-                .decide(_ -> false, _ -> false)
-                .expired()
-                .size();
     }
 
     private static UsageException refuseExpiry(String objects, String setting) {

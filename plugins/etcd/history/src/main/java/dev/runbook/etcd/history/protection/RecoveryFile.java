@@ -1,7 +1,7 @@
 package dev.runbook.etcd.history.protection;
 
-import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.model.SensitiveString;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.crypto.AgeDecryptionKeys;
 import dev.runbook.engine.crypto.BackupCryptoException;

@@ -189,7 +189,7 @@ public record BackupRetention(RetentionPolicy policy, List<String> named, Instan
 
     /**
      * Returns the objects with which a backup is deleted, in order. The snapshot's manifest comes first, so that a partly
-     * deleted backup is incomplete. The results of the last passed verification and drill stay.
+     * deleted backup is incomplete. The results of the last passed verification and drill stay, and so does a later failed drill.
      *
      * @param remaining the backups that have not been deleted. Those of the same time share the objects without a revision.
      */
@@ -199,8 +199,11 @@ public record BackupRetention(RetentionPolicy policy, List<String> named, Instan
                         && !other.name().equals(backup.name()))
                 .flatMap(other -> other.objects().stream())
                 .toList();
-        boolean keepsChecks = Stream.of(BackupCheckResult.CheckLevel.values())
-                .flatMap(kind -> cluster.findLastPassedCheck(kind).stream())
+        boolean keepsChecks = Stream.concat(
+                        Stream.of(BackupCheckResult.CheckLevel.values())
+                                .flatMap(kind -> cluster.findLastPassedCheck(kind).stream()),
+                        cluster.streamChecks(BackupCheckResult.CheckLevel.DRILLED)
+                                .limit(1))
                 .anyMatch(backup.checks()::contains);
         return backup.parseObjects().stream()
                 .filter(object ->

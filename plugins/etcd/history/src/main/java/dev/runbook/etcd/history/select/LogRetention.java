@@ -6,6 +6,7 @@ import dev.runbook.etcd.backup.catalog.IntegrityStatus;
 import dev.runbook.etcd.core.identity.ClusterId;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -50,6 +51,15 @@ public record LogRetention(RecoverablePoints points, List<Backup> kept, Duration
             }
         }
         return decision;
+    }
+
+    /** Returns whether the retention deletes more than the pieces that no backup leads to. */
+    public boolean shortensPeriods() throws IOException {
+        return countExpired() > new LogRetention(points, kept, ChronoUnit.CENTURIES.getDuration()).countExpired();
+    }
+
+    private int countExpired() throws IOException {
+        return decide(_ -> false, _ -> false).expired().size();
     }
 
     /** Returns whether the earlier versions of an expired piece may go. A recent piece may have expired only because somebody has hidden its backup. */

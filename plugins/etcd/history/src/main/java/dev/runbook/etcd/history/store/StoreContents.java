@@ -33,15 +33,20 @@ public record StoreContents(List<Backup> backups, SequencedMap<StoredLog, List<L
         var catalog = source.readCatalog();
         var logs = new LinkedHashMap<StoredLog, List<LogPiece>>();
         for (var cluster : catalog.clusters()) {
-            for (var directory : cluster.backups().stream().map(Backup::directory).distinct().toList()) {
+            for (var directory :
+                    cluster.backups().stream().map(Backup::directory).distinct().toList()) {
                 var log = source.readLog(cluster, directory);
-                logs.put(log, log.points().listHistories().stream().flatMap(List::stream).toList());
+                logs.put(
+                        log,
+                        log.points().listHistories().stream()
+                                .flatMap(List::stream)
+                                .toList());
             }
         }
         var backups = catalog.clusters().stream()
                 .flatMap(cluster -> cluster.backups().stream()
-                        .flatMap(
-                                backup -> Stream.concat(cluster.losses().listOpen(backup).reversed().stream(), Stream.of(backup))))
+                        .flatMap(backup -> Stream.concat(
+                                cluster.losses().listOpen(backup).reversed().stream(), Stream.of(backup))))
                 .distinct();
         return new StoreContents(backups.map(Backup::withCompleteParts).toList(), logs);
     }

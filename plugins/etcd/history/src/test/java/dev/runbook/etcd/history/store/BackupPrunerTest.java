@@ -121,6 +121,21 @@ class BackupPrunerTest {
         assertThat(readCluster().removed()).isEmpty();
     }
 
+    @Test
+    void keepsFailedDrillAfterBackupIsDeleted() throws Exception {
+        samples.add(OLD);
+        var old = readCluster().backups().getLast();
+        BackupVerifier.saveCheckResult(store, old, BackupCheckResult.ofFailedDrill(old.name(), NOW, "failed"));
+
+        prune(store);
+        prune(store);
+
+        assertThat(readCluster().backups()).extracting(Backup::name).containsExactly(NEW);
+        assertThat(readCluster().listChecks())
+                .extracting(BackupCheckResult::result)
+                .containsExactly("failed");
+    }
+
     private ClusterBackups readCluster() throws IOException {
         return new StoreSource(store, Optional.empty(), SampleBackups.NOW)
                 .readCatalog()
