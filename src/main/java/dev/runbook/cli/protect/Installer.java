@@ -183,7 +183,7 @@ record Installer(Terminal terminal, BackupStoreConnector stores, List<Path> inve
                     RunbookTargetOptions.buildRequest(
                             environment,
                             file,
-                            List.of(shipped.installationDirectory().resolve("inventory/localhost.yml")),
+                            List.of(shipped.installationDirectory().resolve("runbooks/files/localhost.yml")),
                             List.of("@" + inputs)),
                     new ConnectionOptions(environment),
                     new ApplyWorkflow.ApplySettings(assumeYes, false, true));
