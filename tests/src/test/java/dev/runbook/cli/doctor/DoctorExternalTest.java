@@ -133,7 +133,10 @@ class DoctorExternalTest {
                 .run(cluster.applyArguments(Path.of("maintain"), LoginAccount.OPS, "keep=10"))
                 .expect(ExitCode.PREFLIGHT);
         assertThat(refused.stderr())
-                .endsWith(report.text().substring(report.text().indexOf("Cause 1: ")));
+                .endsWith(report.text()
+                        .substring(
+                                report.text().indexOf("Cause 1: "),
+                                report.text().indexOf("\nProtection: ")));
         operator.followFirstStep(report);
         expectDataAndReuseCluster();
     }
