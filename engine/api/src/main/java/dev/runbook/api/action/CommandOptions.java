@@ -61,18 +61,7 @@ public record CommandOptions(
             boolean discardsOutput,
             Optional<HttpRequest> request,
             Optional<String> resultName) {
-        this(environment, okCodes, repeatable, discardsOutput, request, resultName, Optional.empty());
-    }
-
-    public CommandOptions(
-            Map<String, SecretText> environment,
-            List<Integer> okCodes,
-            boolean repeatable,
-            boolean discardsOutput,
-            Optional<HttpRequest> request,
-            Optional<String> resultName,
-            Optional<Boolean> concealed) {
-        this(environment, okCodes, repeatable, discardsOutput, request, resultName, concealed, Optional.empty());
+        this(environment, okCodes, repeatable, discardsOutput, request, resultName, Optional.empty(), Optional.empty());
     }
 
     public CommandOptions {
@@ -106,7 +95,7 @@ public record CommandOptions(
      */
     CommandOptions toUndoOptions() {
         return new CommandOptions(
-                environment, List.of(0), false, discardsOutput, Optional.empty(), Optional.empty(), concealed);
+                environment, List.of(0), false, discardsOutput, Optional.empty(), Optional.empty(), concealed, Optional.empty());
     }
 
     Stream<SecretText> streamValuesThatMayContainSecrets() {

@@ -141,11 +141,7 @@ public sealed interface Effect {
      * @param storesResult whether later steps can read the output of the program
      * @param hidesOutput whether that output stays out of journals and reports
      */
-    record RunsCommand(boolean isRepeatable, boolean storesResult, boolean hidesOutput) implements Effect {
-        public RunsCommand(boolean isRepeatable, boolean storesResult) {
-            this(isRepeatable, storesResult, false);
-        }
-    }
+    record RunsCommand(boolean isRepeatable, boolean storesResult, boolean hidesOutput) implements Effect {}
 
     /**
      * Runs a command of the author that may change data, or whose output later steps can save. From then on, an undo

@@ -576,11 +576,7 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
      * @param keepsTimes true to leave the timestamps of an existing path as they are, and otherwise empty
      */
     @StoredName("path.touch")
-    public record Touch(Optional<Boolean> keepsTimes) implements Goal {
-        public Touch() {
-            this(Optional.empty());
-        }
-    }
+    public record Touch(Optional<Boolean> keepsTimes) implements Goal {}
 
     /**
      * The timestamps of an existing path. Follows a symbolic link. Each time is {@link #NOW}, {@link #PRESERVE}, or a time

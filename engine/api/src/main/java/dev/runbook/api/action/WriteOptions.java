@@ -22,29 +22,12 @@ public record WriteOptions(
         Optional<Boolean> concealed,
         Optional<String> user) {
     public static final WriteOptions NONE =
-            new WriteOptions(false, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+            new WriteOptions(false, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
     /** The value of {@code expectedSha256} for a file that must not exist. */
     public static final String MISSING = "missing";
 
-    public WriteOptions(
-            boolean keepsExisting,
-            Optional<Validator> validator,
-            Optional<String> expectedSha256,
-            Optional<String> workPath,
-            Optional<String> permanentChange) {
-        this(keepsExisting, validator, expectedSha256, workPath, permanentChange, Optional.empty());
-    }
-
-    public WriteOptions(
-            boolean keepsExisting,
-            Optional<Validator> validator,
-            Optional<String> expectedSha256,
-            Optional<String> workPath,
-            Optional<String> permanentChange,
-            Optional<Boolean> concealed) {
-        this(keepsExisting, validator, expectedSha256, workPath, permanentChange, concealed, Optional.empty());
-    }
+    
 
     /**
      * A command that must accept new content before it replaces the file.

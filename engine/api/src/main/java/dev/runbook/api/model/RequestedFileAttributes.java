@@ -34,16 +34,7 @@ public record RequestedFileAttributes(
     private static final Pattern NAME = Pattern.compile("(?![-+ 0-9]*\\z)[^:\\p{Cntrl}]+");
 
     public RequestedFileAttributes(Optional<String> mode, Optional<Integer> owner, Optional<Integer> group) {
-        this(mode, owner, group, Optional.empty(), Optional.empty());
-    }
-
-    public RequestedFileAttributes(
-            Optional<String> mode,
-            Optional<Integer> owner,
-            Optional<Integer> group,
-            Optional<String> ownerName,
-            Optional<String> groupName) {
-        this(mode, owner, group, ownerName, groupName, Optional.empty());
+        this(mode, owner, group, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     /**
@@ -67,7 +58,7 @@ public record RequestedFileAttributes(
                 uid,
                 gid,
                 uid.isEmpty() ? owner : Optional.empty(),
-                gid.isEmpty() ? group : Optional.empty());
+                gid.isEmpty() ? group : Optional.empty(), Optional.empty());
         attributes.validate();
         return attributes;
     }
@@ -99,7 +90,7 @@ public record RequestedFileAttributes(
     }
 
     public RequestedFileAttributes withoutLabel() {
-        return new RequestedFileAttributes(mode, owner, group, ownerName, groupName);
+        return new RequestedFileAttributes(mode, owner, group, ownerName, groupName, Optional.empty());
     }
 
     /** Returns the name of the owner if the step has one, and otherwise the ID. */

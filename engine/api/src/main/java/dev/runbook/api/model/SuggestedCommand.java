@@ -67,18 +67,11 @@ public final class SuggestedCommand {
             arguments = List.copyOf(arguments);
         }
 
-        /** Creates an invocation whose own command line is unknown. */
-        public Invocation(
-                List<String> plugins,
-                List<String> inventories,
-                List<String> connectionArguments,
-                Map<String, List<String>> remainingArguments) {
-            this(plugins, inventories, connectionArguments, remainingArguments, List.of());
-        }
+        
 
         /** Creates an invocation whose suggested commands repeat all connection arguments. */
         public Invocation(List<String> plugins, List<String> inventories, List<String> connectionArguments) {
-            this(plugins, inventories, connectionArguments, Map.of());
+            this(plugins, inventories, connectionArguments, Map.of(), List.of());
         }
 
         /** Returns the invocation of the current command, which has no options if the engine runs without a command line. */

@@ -32,16 +32,7 @@ public sealed interface StepPlan {
             Optional<ConfirmationPrompt> question,
             Optional<String> routineNote)
             implements StepPlan {
-        public PlannedActions(
-                List<Action> actions,
-                Map<String, Object> outputs,
-                List<String> notes,
-                List<FileDiff> diffs,
-                List<Problem> warnings,
-                boolean commits,
-                Optional<ConfirmationPrompt> question) {
-            this(actions, outputs, notes, diffs, warnings, commits, question, Optional.empty());
-        }
+        
 
         public PlannedActions {
             actions = List.copyOf(actions);

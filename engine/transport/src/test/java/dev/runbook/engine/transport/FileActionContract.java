@@ -2,6 +2,7 @@ package dev.runbook.engine.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Optional;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.PathAction;
@@ -256,7 +257,7 @@ public abstract class FileActionContract extends NodeContract {
     @Test
     void rollbackOfTouchRemovesFileOnlyIfFileDidNotExistBefore() throws Exception {
         var path = directory() + "/file";
-        var touch = new PathAction(path, new PathAction.Touch());
+        var touch = new PathAction(path, new PathAction.Touch(Optional.empty()));
         assertDone(touch);
         assertThat(read(path)).isEmpty();
         assertDone(compensationFor(touch));

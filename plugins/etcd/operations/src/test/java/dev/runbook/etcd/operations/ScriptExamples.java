@@ -316,7 +316,7 @@ public final class ScriptExamples {
                                 TransferAction.toPathInRunDirectory("r1", "upload-4"), "tool", 3, "ab".repeat(32))),
                 PathAction.directory("/opt/releases/2"),
                 PathAction.link("/opt/current", "releases/2"),
-                new PathAction("/run/flag", new PathAction.Touch()).withAttributes(PRIVATE),
+                new PathAction("/run/flag", new PathAction.Touch(Optional.empty())).withAttributes(PRIVATE),
                 new PathAction("/run/flag", new PathAction.Times("preserve", "2024-12-31 23:59:00")).asUser("app"),
                 new PathAction("/etc/b", new PathAction.HardLink("/etc/a", false)),
                 new PathAction("/opt/current", new PathAction.LinkOwner()).withAttributes(PRIVATE),

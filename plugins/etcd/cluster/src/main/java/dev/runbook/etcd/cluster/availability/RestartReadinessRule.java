@@ -94,7 +94,7 @@ public final class RestartReadinessRule implements PlanRule {
                     planned.diffs(),
                     warnings,
                     planned.commits(),
-                    planned.question());
+                    planned.question(), planned.routineNote());
         }
         String acceptance = general.isStateFlagSetByEarlierStep(ControlPlaneFlag.CHECKED)
                 ? ""
