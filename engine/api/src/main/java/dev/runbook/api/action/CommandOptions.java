@@ -95,7 +95,14 @@ public record CommandOptions(
      */
     CommandOptions toUndoOptions() {
         return new CommandOptions(
-                environment, List.of(0), false, discardsOutput, Optional.empty(), Optional.empty(), concealed, Optional.empty());
+                environment,
+                List.of(0),
+                false,
+                discardsOutput,
+                Optional.empty(),
+                Optional.empty(),
+                concealed,
+                Optional.empty());
     }
 
     Stream<SecretText> streamValuesThatMayContainSecrets() {

@@ -21,13 +21,17 @@ public record WriteOptions(
         Optional<String> permanentChange,
         Optional<Boolean> concealed,
         Optional<String> user) {
-    public static final WriteOptions NONE =
-            new WriteOptions(false, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+    public static final WriteOptions NONE = new WriteOptions(
+            false,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
 
     /** The value of {@code expectedSha256} for a file that must not exist. */
     public static final String MISSING = "missing";
-
-    
 
     /**
      * A command that must accept new content before it replaces the file.

@@ -58,7 +58,8 @@ public record RequestedFileAttributes(
                 uid,
                 gid,
                 uid.isEmpty() ? owner : Optional.empty(),
-                gid.isEmpty() ? group : Optional.empty(), Optional.empty());
+                gid.isEmpty() ? group : Optional.empty(),
+                Optional.empty());
         attributes.validate();
         return attributes;
     }

@@ -67,8 +67,6 @@ public final class SuggestedCommand {
             arguments = List.copyOf(arguments);
         }
 
-        
-
         /** Creates an invocation whose suggested commands repeat all connection arguments. */
         public Invocation(List<String> plugins, List<String> inventories, List<String> connectionArguments) {
             this(plugins, inventories, connectionArguments, Map.of(), List.of());

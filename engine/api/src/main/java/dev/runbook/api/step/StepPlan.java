@@ -32,7 +32,6 @@ public sealed interface StepPlan {
             Optional<ConfirmationPrompt> question,
             Optional<String> routineNote)
             implements StepPlan {
-        
 
         public PlannedActions {
             actions = List.copyOf(actions);

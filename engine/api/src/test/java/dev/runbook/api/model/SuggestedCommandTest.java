@@ -65,7 +65,8 @@ class SuggestedCommandTest {
                 List.of(),
                 List.of("saved.yml"),
                 List.of("--private-key", "key", "-K"),
-                Map.of("saved.yml", List.of("-K"), "r1", List.of("-K")), List.of());
+                Map.of("saved.yml", List.of("-K"), "r1", List.of("-K")),
+                List.of());
 
         assertThat(SuggestedCommand.apply("rejoin").format(invocation))
                 .isEqualTo("runbook apply rejoin -i saved.yml -K");

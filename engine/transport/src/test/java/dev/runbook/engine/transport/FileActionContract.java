@@ -2,7 +2,6 @@ package dev.runbook.engine.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Optional;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.PathAction;
@@ -12,6 +11,7 @@ import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.SecretText;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**

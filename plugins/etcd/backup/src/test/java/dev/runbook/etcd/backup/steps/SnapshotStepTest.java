@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.engine.runtime.plan.PlannedStep;
 import dev.runbook.engine.runtime.plan.Planner;
+import dev.runbook.etcd.backup.actions.BackUpSnapshot;
 import dev.runbook.etcd.backup.actions.BackupAction;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.FactEdits;
@@ -49,5 +50,19 @@ class SnapshotStepTest {
                 .singleElement()
                 .asString()
                 .endsWith("/srv/backups/prod");
+    }
+
+    /** Only that log shows whether the member still has the last shipped entry. */
+    @Test
+    void comparesBackupWithLogInSeparateWalDirectory() throws IOException {
+        var wal = FactEdits.copy(SampleFacts.external().members().getFirst().data(), Map.of("path", "/mnt/wal"));
+        var facts = FactEdits.editAllHosts(SampleFacts.external(), FactEdits.withWalDir(wal));
+
+        var plan = SamplePlans.requirePlan(plan(facts, "parts/back-up-unencrypted.yml", "/srv/backups/prod"));
+
+        assertThat(plan.steps().stream().flatMap(PlannedStep::streamForwardActions))
+                .filteredOn(BackUpSnapshot.class::isInstance)
+                .map(action -> ((BackUpSnapshot) action).walDirectory().orElseThrow())
+                .containsExactly("/mnt/wal");
     }
 }

@@ -94,7 +94,8 @@ public final class RestartReadinessRule implements PlanRule {
                     planned.diffs(),
                     warnings,
                     planned.commits(),
-                    planned.question(), planned.routineNote());
+                    planned.question(),
+                    planned.routineNote());
         }
         String acceptance = general.isStateFlagSetByEarlierStep(ControlPlaneFlag.CHECKED)
                 ? ""

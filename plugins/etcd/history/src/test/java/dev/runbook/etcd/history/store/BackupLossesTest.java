@@ -32,6 +32,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -371,6 +372,44 @@ class BackupLossesTest {
             backUp(overtaken);
             assertThat(listOpenLosses()).isEmpty();
         }
+    }
+
+    /** A copy of a later backup without the earlier ones would become {@code latest}. */
+    @Test
+    void copiesBackupsBeforeTwoOpenLossesOldestFirst() throws Exception {
+        var first = backUp(GOOD.at(90, 10L, 50L, 90L));
+        var second = backUp(GOOD);
+        var last = backUp(EMPTY);
+        var source = new StoreSource(store, Optional.empty(), SampleBackups.NOW);
+
+        for (var contents : List.of(
+                StoreContents.ofAll(source),
+                StoreContents.of(source, readCluster().backups().getFirst()))) {
+            assertThat(contents.backups()).extracting(Backup::name).containsExactly(first, second, last);
+        }
+    }
+
+    @Test
+    void copiesBothLogsOfClusterInTwoDirectories(@TempDir Path parent) throws Exception {
+        var root = new FileSystemBackupStore(parent);
+        var pieces = new ArrayList<LogPiece>();
+        for (var directory : List.of("", "prod/")) {
+            var earlier = store.list("");
+            pieces.addFirst(ship(backUp(GOOD), 60));
+            for (var object : store.list("")) {
+                if (!earlier.contains(object)) {
+                    try (var content = store.read(object.name())) {
+                        root.put(directory + object.name(), content.readAllBytes());
+                    }
+                }
+            }
+        }
+        var source = new StoreSource(root, Optional.empty(), SampleBackups.NOW);
+        var older = source.readCatalog().clusters().getFirst().backups().getLast();
+
+        assertThat(StoreContents.ofAll(source).logs().values())
+                .containsExactly(List.of(pieces.getFirst()), List.of(pieces.getLast()));
+        assertThat(StoreContents.of(source, older).logs().values()).containsExactly(List.of(pieces.getLast()));
     }
 
     /** Begins a history with a backup. */
