@@ -7,11 +7,15 @@ import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
 import dev.runbook.engine.formats.yaml.YamlValue.ScalarKind;
 import dev.runbook.engine.formats.yaml.YamlValue.Sequence;
 import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Parses values in INI inventories, which Ansible passes to Python's {@code ast.literal_eval}. Supports numbers, quoted
@@ -20,15 +24,16 @@ import java.util.regex.Pattern;
 final class PythonLiteralParser {
     private static final int MAXIMUM_DEPTH = 50;
 
+    private static final Pattern STRING_START = Pattern.compile("(?i)(?<prefix>|u|r|b|br|rb)(?<quote>'''|\"\"\"|'|\")");
     private static final Pattern NUMERIC_ESCAPE =
             Pattern.compile("(?<octal>[0-7]{1,3})|x\\p{XDigit}{2}|u\\p{XDigit}{4}|U\\p{XDigit}{8}");
-    private static final Pattern NUMBER = Pattern.compile("(?i)(?<hex>0x(?:_?[0-9a-f])+)"
-            + "|(?<octal>0o(?:_?[0-7])+)"
-            + "|(?<binary>0b(?:_?[01])+)"
-            + "|(?<float>(?:\\d(?:_?\\d)*)?\\.\\d(?:_?\\d)*(?:e[+-]?\\d(?:_?\\d)*)?"
-            + "|\\d(?:_?\\d)*\\.(?:e[+-]?\\d(?:_?\\d)*)?"
-            + "|\\d(?:_?\\d)*e[+-]?\\d(?:_?\\d)*)"
-            + "|(?<int>0(?:_?0)*|[1-9](?:_?\\d)*)");
+    private static final Pattern NUMBER = Pattern.compile("(?i)(?<hex>0x(?:_?[0-9a-f])++)"
+            + "|(?<octal>0o(?:_?[0-7])++)"
+            + "|(?<binary>0b(?:_?[01])++)"
+            + "|(?<float>(?:\\d(?:_?\\d)*+)?\\.\\d(?:_?\\d)*+(?:e[+-]?\\d(?:_?\\d)*+)?"
+            + "|\\d(?:_?\\d)*+\\.(?:e[+-]?\\d(?:_?\\d)*+)?"
+            + "|\\d(?:_?\\d)*+e[+-]?\\d(?:_?\\d)*+)"
+            + "|(?<int>0(?:_?0)*+|[1-9](?:_?\\d)*+)");
 
     interface ValueFactory {
         Scalar scalar(String text, ScalarKind kind);
@@ -89,8 +94,10 @@ final class PythonLiteralParser {
             case '[' -> createSequence(parseItems(']', depth));
             case '(' -> parseParentheses(depth);
             case '{' -> parseDictOrSet(depth);
-            case '\'', '"' -> parseQuotedString();
-            default -> parseAtom();
+            default ->
+                STRING_START.matcher(text).region(offset, text.length()).lookingAt()
+                        ? parseQuotedString()
+                        : parseAtom();
         };
     }
 
@@ -147,21 +154,42 @@ final class PythonLiteralParser {
                 : createSequence(items);
     }
 
-    /** Parses a quoted string. As in Python, adjacent strings are concatenated. */
+    /** Parses a string or a bytes literal, which Ansible decodes as UTF-8. As in Python, adjacent literals are concatenated. */
     private Scalar parseQuotedString() throws InvalidLiteralException {
         var value = new StringBuilder();
-        while (offset < text.length() && (text.charAt(offset) == '\'' || text.charAt(offset) == '"')) {
-            var single = text.substring(offset, offset + 1);
-            var quote = text.startsWith(single.repeat(3), offset) ? single.repeat(3) : single;
-            offset += quote.length();
+        var areBytes = new HashSet<Boolean>();
+        var start = STRING_START.matcher(text);
+        while (start.region(offset, text.length()).lookingAt()) {
+            var prefix = start.group("prefix").toLowerCase(Locale.ROOT);
+            var quote = start.group("quote");
+            boolean isBytes = prefix.contains("b");
+            areBytes.add(isBytes);
+            offset = start.end();
             while (!text.startsWith(quote, offset)) {
                 var character = readCharacter();
-                value.append(character == '\\' ? parseEscape() : String.valueOf(character));
+                if (isBytes && character > 127) {
+                    throw new InvalidLiteralException();
+                }
+                if (character != '\\') {
+                    value.append(character);
+                } else if (prefix.contains("r")
+                        || (isBytes && Stream.of("u", "U", "N").anyMatch(name -> text.startsWith(name, offset)))) {
+                    value.append(character).append(readCharacter());
+                } else {
+                    value.append(parseEscape());
+                }
             }
             offset += quote.length();
             skipWhitespace();
         }
-        return createString(value.toString(), factory);
+        if (areBytes.size() > 1) {
+            throw new InvalidLiteralException();
+        }
+        return createString(
+                areBytes.contains(true)
+                        ? new String(value.toString().getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8)
+                        : value.toString(),
+                factory);
     }
 
     private String parseEscape() throws InvalidLiteralException {
