@@ -32,14 +32,14 @@ class EvaluationLimitsTest extends LocalShellsTestBase {
 
     @Test
     void rejectsRegularExpressionThatOverflowsStack() throws Exception {
-        Files.writeString(directory.resolve("t.j2"), "first line\n{{ ('ab' * 500000) is match('(a|bc?)*$') }}");
+        Files.writeString(directory.resolve("t.j2"), "first line\n{{ ('ab' * 2000000) is match('(a|bc?)*$') }}");
 
         assertRejected(NEVER, TEMPLATE_STEP, "evaluation-limit", "t.j2:2:", "too deeply");
     }
 
     @Test
     void rejectsExpressionThatDoesNotEnd() throws Exception {
-        var step = "steps: [{debug: '{{ range(99999) | unique }}'}]";
+        var step = "steps: [{debug: \"{{ range(99999) | select('in', range(99999) | list) | list }}\"}]";
 
         assertRejected(SHORT, step, "evaluation-limit", "runbook.yml:2:", "CPU time");
     }

@@ -63,8 +63,20 @@ public final class PythonPattern {
     private int position;
     private int groups;
 
-    /** A translated part of the pattern, with the least and the greatest number of characters that it matches. */
-    private record Part(String java, double shortest, double longest) {}
+    /**
+     * A translated part of the pattern, with the least and the greatest number of characters that it matches.
+     *
+     * @param character if the part is one character in any number of groups, its pattern without those groups
+     */
+    private record Part(String java, double shortest, double longest, Optional<String> character) {
+        Part(String java, double shortest, double longest) {
+            this(java, shortest, longest, Optional.empty());
+        }
+
+        static Part ofCharacter(String java) {
+            return new Part(java, 1, 1, Optional.of(java));
+        }
+    }
 
     /**
      * Translates a pattern of bytes. All searched and returned strings have one character for each byte.
@@ -204,6 +216,14 @@ public final class PythonPattern {
         var result = readSequence();
         while (accept('|')) {
             var next = readSequence();
+            if (groups < firstGroup
+                    && result.character().isPresent()
+                    && next.character().isPresent()) {
+                // Java needs no stack to repeat a character class.
+                result = Part.ofCharacter(
+                        "[" + result.character().get() + next.character().get() + "]");
+                continue;
+            }
             result = new Part(
                     result.java() + "|" + next.java(),
                     Math.min(result.shortest(), next.shortest()),
@@ -217,10 +237,12 @@ public final class PythonPattern {
         var result = new Part("", 0, 0);
         for (skipComments(); position < source.length() && ")|".indexOf(source.charAt(position)) < 0; skipComments()) {
             var next = accept(ANCHOR) ? new Part(translateAnchor(token.group()), 0, 0) : readRepetition();
-            result = new Part(
-                    result.java() + next.java(),
-                    result.shortest() + next.shortest(),
-                    result.longest() + next.longest());
+            result = result.java().isEmpty()
+                    ? next
+                    : new Part(
+                            result.java() + next.java(),
+                            result.shortest() + next.shortest(),
+                            result.longest() + next.longest());
         }
         return result;
     }
@@ -259,9 +281,15 @@ public final class PythonPattern {
             atomicGroups.set(firstGroup, groups + 1);
         }
         // When Java backtracks in a repetition without alternatives, it does not restore the captures inside it.
-        var repeated = groups < firstGroup ? atom.java() : "(?:" + atom.java() + "|(?!))";
+        var java = (groups < firstGroup ? atom.java() : "(?:" + atom.java() + "|(?!))") + repetition + mode;
+        if (atom.character().isPresent() && groups >= firstGroup && most == Double.MAX_VALUE && !mode.equals("+")) {
+            // Only the last character is captured, so the others need no group, and therefore no stack.
+            int least = (int) Double.parseDouble(counts[0]);
+            java = atom.character().get() + "{" + Math.max(0, least - 1) + ",}" + mode + atom.java();
+            java = least == 0 ? "(?:" + java + ")?" + mode : java;
+        }
         return new Part(
-                repeated + repetition + mode,
+                java,
                 atom.shortest() * Double.parseDouble(counts[0]),
                 Math.min(atom.longest() * most, Double.MAX_VALUE));
     }
@@ -287,9 +315,9 @@ public final class PythonPattern {
             return group;
         }
         if (accept('.')) {
-            return new Part(flags.contains("s") ? "[\\s\\S]" : ".", 1, 1);
+            return Part.ofCharacter(flags.contains("s") ? "[\\s\\S]" : "[^\\n]");
         }
-        return new Part(accept('[') ? readCharacterClass() : accept(CATEGORY) ? token.group() : readLiteral(), 1, 1);
+        return Part.ofCharacter(accept('[') ? readCharacterClass() : accept(CATEGORY) ? token.group() : readLiteral());
     }
 
     private Part readGroup() {
@@ -309,8 +337,9 @@ public final class PythonPattern {
             flags = (flags + token.group(1))
                     .replaceAll("[-" + Objects.requireNonNullElse(token.group(2), "") + "]", "");
             var group = readGroupContent(flags.contains("i") ? "(?i:" : "(?-i:");
+            boolean keepsCase = flags.contains("i") == outer.contains("i");
             flags = outer;
-            return group;
+            return keepsCase ? group : new Part(group.java(), group.shortest(), group.longest());
         }
         if (!accept(ATOMIC_GROUP)) {
             throw refuse("this kind of group is not supported, and flags such as (?i) must come first");
@@ -329,7 +358,7 @@ public final class PythonPattern {
 
     private Part readGroupContent(String opening) {
         var content = readAlternatives();
-        return new Part(opening + content.java() + ")", content.shortest(), content.longest());
+        return new Part(opening + content.java() + ")", content.shortest(), content.longest(), content.character());
     }
 
     private String readCharacterClass() {

@@ -30,7 +30,9 @@ public final class EvaluationGuard {
 
     private static final Duration DEFAULT_CPU_LIMIT = Duration.ofSeconds(10);
     private static final long MEMORY_LIMIT = 256L << 20;
-    private static final long STACK_SIZE = 4L << 20;
+    /** Java matches a repeated group by recursion. The system supplies only those pages of a stack that are used. */
+    private static final long STACK_SIZE = 128L << 20;
+
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(20);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
     private static final String OUT_OF_MEMORY = "needs more memory than the controller has";
@@ -81,7 +83,8 @@ public final class EvaluationGuard {
             return result.join();
         } catch (CompletionException e) {
             switch (e.getCause()) {
-                case StackOverflowError _ -> throw fail("is nested or repeated too deeply");
+                case StackOverflowError _ ->
+                    throw fail("is nested or repeated too deeply for " + (STACK_SIZE >> 20) + " MiB of stack");
                 case OutOfMemoryError _ -> throw fail(OUT_OF_MEMORY);
                 case RuntimeException failure -> throw failure;
                 case Error failure -> throw failure;

@@ -157,16 +157,10 @@ final class CollectionFilters {
     }
 
     private static List<Object> keepDistinct(List<Object> items, UnaryOperator<Object> toKey) {
-        var keys = new ArrayList<Object>();
-        var kept = new ArrayList<Object>();
-        for (var item : items) {
-            var key = toKey.apply(requireDefined(item));
-            if (keys.stream().noneMatch(seen -> areEqual(seen, key))) {
-                keys.add(key);
-                kept.add(item);
-            }
-        }
-        return kept;
+        var keys = new ValueSet(List.of());
+        return toList(items.stream()
+                .filter(item -> keys.add(toKey.apply(requireDefined(item))))
+                .toList());
     }
 
     /** Ansible uses Python sets, in which the order of strings is random. The order of the input is one such order. */
@@ -176,10 +170,13 @@ final class CollectionFilters {
         if (operation.equals("union")) {
             items.addAll(others);
         } else if (operation.equals("symmetric_difference")) {
+            var first = new ValueSet(items);
+            var second = new ValueSet(others);
             items.addAll(others);
-            items.removeIf(item -> Operators.contains(toList(left), item) && Operators.contains(others, item));
+            items.removeIf(item -> first.contains(item) && second.contains(item));
         } else {
-            items.removeIf(item -> Operators.contains(others, item) == operation.equals("difference"));
+            var second = new ValueSet(others);
+            items.removeIf(item -> second.contains(item) == operation.equals("difference"));
         }
         var result = keepDistinct(items, item -> item);
         if (result.size() > 1 && result.stream().anyMatch(Values::isNumber)) {
@@ -247,10 +244,9 @@ final class CollectionFilters {
     }
 
     private static Object multiply(Object value, Arguments arguments) {
-        var rows = List.of(Tuple.of());
-        for (var operand : takeOperands(value, arguments)) {
-            var items = toList(operand);
-            Values.checkSize((long) rows.size() * items.size());
+        var lists = takeOperands(value, arguments).stream().map(Values::toList).toList();
+        List<Object> rows = Values.checkProduct(lists) ? List.of(Tuple.of()) : List.of();
+        for (var items : lists) {
             rows = rows.stream()
                     .flatMap(row -> items.stream().map(item -> Operators.apply("+", row, Tuple.of(item))))
                     .toList();

@@ -24,9 +24,6 @@ import java.util.function.Function;
 final class GlobalFunctions {
     static final Set<String> NAMES = Set.of("range", "dict", "namespace", "undef", "lookup", "now", "joiner");
 
-    /** The limit of Jinja's sandbox. */
-    private static final int MAX_RANGE = 100_000;
-
     private GlobalFunctions() {}
 
     static Optional<Object> find(String name, Function<String, Object> variables) {
@@ -91,8 +88,8 @@ final class GlobalFunctions {
         long stop = second.orElse(first);
         var items = new ArrayList<Object>();
         for (long i = second.isPresent() ? first : 0; step > 0 ? i < stop : i > stop; i = Math.addExact(i, step)) {
-            if (items.size() == MAX_RANGE) {
-                throw unsupported("a range of more than " + MAX_RANGE + " numbers");
+            if (items.size() == Values.MAX_ITEMS) {
+                throw unsupported("a range of more than " + Values.MAX_ITEMS + " numbers");
             }
             items.add(i);
         }

@@ -179,10 +179,18 @@ final class GroupingFilters {
         if (count == 0) {
             return toList(List.of(Tuple.of()));
         }
+        double total = count > items.size() ? 0 : 1;
+        for (int i = 0; total > 0 && i < (inAnyOrder ? count : Math.min(count, items.size() - count)); i++) {
+            total = total * (items.size() - i) / (inAnyOrder ? 1 : i + 1);
+            Values.checkItemCount(inAnyOrder ? "the list of permutations" : "the list of combinations", total);
+        }
         var rows = new ArrayList<Object>();
         for (int i = 0; i < items.size() && count <= items.size(); i++) {
-            var rest = toList(items);
-            rest.subList(inAnyOrder ? i : 0, i + 1).clear();
+            var rest = items.subList(i + 1, items.size());
+            if (inAnyOrder && count > 1) {
+                rest = toList(rest);
+                rest.addAll(0, items.subList(0, i));
+            }
             for (var tail : choose(rest, count - 1, inAnyOrder)) {
                 rows.add(Operators.apply("+", Tuple.of(items.get(i)), tail));
             }

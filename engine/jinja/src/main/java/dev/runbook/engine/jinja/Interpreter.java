@@ -23,11 +23,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 /** Evaluates one template once. */
 final class Interpreter {
     private static final int MAX_DEPTH = 80;
+
+    /** Enough for two nested loops over 1,700 hosts. Larger products would only end at the limit of the CPU time. */
+    private static final int MAX_ITERATIONS = 3_000_000;
 
     /** The names that a task supplies, and that even a template without context can use. */
     private static final Set<String> GLOBALS = Set.of("lookup", "query", "q", "omit");
@@ -79,6 +83,7 @@ final class Interpreter {
     /** A template does not export the names that it has imported. */
     private final Map<String, Object> imported = new HashMap<>();
 
+    private final AtomicInteger iterations;
     private int depth;
 
     /** The innermost construct that is being evaluated, for a failure that the guard reports from another thread. */
@@ -93,6 +98,7 @@ final class Interpreter {
         literals = Collections.newSetFromMap(new IdentityHashMap<>());
         macros = new HashSet<>();
         modules = new HashMap<>();
+        iterations = new AtomicInteger();
     }
 
     /** Creates the interpreter for a template that another template includes or imports. */
@@ -113,6 +119,7 @@ final class Interpreter {
         literals = outer.literals;
         macros = outer.macros;
         modules = outer.modules;
+        iterations = outer.iterations;
         depth = outer.depth + 1;
     }
 
@@ -264,6 +271,11 @@ final class Interpreter {
 
     private void executeLoop(Statement.For loop, Frame frame, Output output) {
         var cursor = new LoopCursor(evaluate(loop.items(), frame), item -> {
+            if (iterations.incrementAndGet() > MAX_ITERATIONS) {
+                throw new JinjaException(
+                        JinjaException.Kind.LIMIT,
+                        "the loops of the template exceed the limit of " + MAX_ITERATIONS + " iterations");
+            }
             var inner = frame.enter();
             assign(loop.target(), item, inner);
             return isTrue(evaluate(loop.condition(), inner));

@@ -28,7 +28,7 @@ public final class LazyMap extends AbstractMap<Object, Object> {
 
     private Set<Object> keys;
 
-    /** Whether the keys belong to the creator of this mapping, and so must be copied before a change. */
+    /** Whether the creator or a copy of this mapping has the same set of keys, which must then be copied before a change. */
     private boolean sharesKeys;
 
     private final Function<Object, Object> loader;
@@ -42,14 +42,20 @@ public final class LazyMap extends AbstractMap<Object, Object> {
 
     /** Creates a mapping whose keys may be incomplete. {@code fallback} returns or throws the result for other keys. */
     public LazyMap(Collection<?> keys, Function<Object, Object> loader, Function<Object, Object> fallback) {
-        this.keys = new LinkedHashSet<>(keys);
+        sharesKeys = keys.isEmpty();
+        this.keys = sharesKeys ? Collections.emptySet() : new LinkedHashSet<>(keys);
         this.loader = loader;
         this.fallback = fallback;
     }
 
     /** Creates a mapping without copying its keys, which must never change. {@code loader} also handles other keys. */
     public static LazyMap withSharedKeys(Set<?> keys, Function<Object, Object> loader) {
-        var map = new LazyMap(List.of(), loader, loader);
+        return withSharedKeys(keys, loader, loader);
+    }
+
+    public static LazyMap withSharedKeys(
+            Set<?> keys, Function<Object, Object> loader, Function<Object, Object> fallback) {
+        var map = new LazyMap(List.of(), loader, fallback);
         map.keys = Collections.unmodifiableSet(keys);
         map.sharesKeys = true;
         return map;
@@ -58,11 +64,15 @@ public final class LazyMap extends AbstractMap<Object, Object> {
     /** Returns a copy of a mapping that converts each value when it is read. */
     public static LazyMap transform(Map<?, ?> map, UnaryOperator<Object> conversion) {
         var copy = new LazyMap(
-                map instanceof LazyMap lazy ? lazy.keys : map.keySet(),
+                map instanceof LazyMap ? List.of() : map.keySet(),
                 key -> conversion.apply(lookUp(map, key)),
                 key -> map.containsKey(key) ? createUndefinedEntry(key) : lookUp(map, key));
         if (map instanceof LazyMap lazy) {
             copy.incompleteSubject = lazy.incompleteSubject;
+            // Every template that uses hostvars would otherwise copy the names of all hosts.
+            copy.keys = lazy.keys;
+            copy.sharesKeys = true;
+            lazy.sharesKeys = true;
         }
         return copy;
     }

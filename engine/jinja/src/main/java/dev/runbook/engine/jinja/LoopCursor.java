@@ -8,11 +8,12 @@ import dev.runbook.engine.jinja.JinjaValue.Callable;
 import dev.runbook.engine.jinja.JinjaValue.Undefined;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** The items of a loop. As in Jinja, the condition is tested as late as possible, because the body may affect it. */
 final class LoopCursor {
-    private static final List<String> ATTRIBUTES = List.of(
+    private static final Set<String> ATTRIBUTES = Set.of(
             "index",
             "index0",
             "revindex",
@@ -52,7 +53,7 @@ final class LoopCursor {
     }
 
     Object createLoopVariable(int index) {
-        return new Attributes(new LazyMap(ATTRIBUTES, name -> switch (name.toString()) {
+        return new Attributes(LazyMap.withSharedKeys(ATTRIBUTES, name -> switch (name.toString()) {
             case "index" -> index + 1L;
             case "index0" -> (long) index;
             case "revindex" -> countItems() - index;
@@ -68,7 +69,8 @@ final class LoopCursor {
                     values.addAll(arguments.takeAllPositional());
                     return values.get(index % values.size());
                 });
-            default -> throw unsupported("loop." + name);
+            case "changed", "depth", "depth0" -> throw unsupported("loop." + name);
+            default -> Undefined.of("key \"" + name + "\"");
         }));
     }
 

@@ -27,7 +27,25 @@ import java.util.stream.IntStream;
 public final class Values {
     static final JinjaValue.None NONE = JinjaValue.None.NONE;
 
+    /** The maximum number of items in a loop, a range or a product. Jinja's sandbox has the same limit for a range. */
+    public static final int MAX_ITEMS = 100_000;
+
     private Values() {}
+
+    /** Checks the number of items before they are computed. {@code subject} starts a sentence, as "the loop" does. */
+    public static void checkItemCount(String subject, double count) {
+        if (count > MAX_ITEMS) {
+            throw new JinjaException(
+                    JinjaException.Kind.LIMIT, subject + " exceeds the limit of " + MAX_ITEMS + " items");
+        }
+    }
+
+    /** Checks the number of items in the product of some lists. Returns false if there are none. */
+    public static boolean checkProduct(List<List<Object>> lists) {
+        double count = lists.stream().mapToDouble(List::size).reduce(1, (left, right) -> left * right);
+        checkItemCount("the product of the lists", count);
+        return count > 0;
+    }
 
     static Object requireDefined(Object value) {
         EvaluationGuard.checkpoint();

@@ -25,6 +25,10 @@ class TemplateLimitsTest {
         characters ; {{ ('x' * 100000) | replace('x', 'y' * 100000) }}
         characters ; {{ ('x\\n' * 100000) | indent(1000000) }}
         characters ; {{ ('x' * 100000) | regex_replace('x', 'y' * 100000) }}
+        iterations ; {% set r = range(99999) %}{% for i in r %}{% for j in r if false %}{% endfor %}{% endfor %}
+        100000     ; {{ range(1000) | product(range(1000), range(1000)) }}
+        100000     ; {{ range(20) | permutations }}
+        100000     ; {{ range(40) | combinations(20) }}
         memory     ; {% set all = [] %}{% for i in range(99999) %}{{ all.append(''.ljust(9000000)) }}{% endfor %}
         """)
     void rejectsTemplateThatGrows(String reason, String template) {
@@ -36,10 +40,9 @@ class TemplateLimitsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "{% set r = range(99999) %}{% for i in r %}{% for j in r %}{% endfor %}{% endfor %}",
                 "{% macro f(n) %}{% if n %}{% set _ = f(n - 1) ~ f(n - 1) ~ f(n - 1) ~ f(n - 1) %}{% endif %}"
                         + "{% endmacro %}{{ f(14) }}",
-                "{{ range(99999) | unique }}",
+                "{{ range(99999) | select('in', range(99999) | list) | list }}",
                 "{{ ('a' * 60) is match('(.*a){20}b') }}",
                 "{{ ('a' * 60) | regex_search('(.*a){20}b') }}",
                 "{{ ('a' * 60) | regex_replace('(.*a){20}b', '') }}"
@@ -61,6 +64,17 @@ class TemplateLimitsTest {
     void acceptsTemplateWhoseLargeValuesAreTemporary() {
         assertThat(render("{% for i in range(70) %}{{ ''.ljust(9000000) == '' }}{% endfor %}"))
                 .isEqualTo("False".repeat(70));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '"', textBlock = """
+        1000002 ; {{ ('<' ~ 'line\\n' * 200000 ~ '>') | regex_search('<(.|\\n)*>') | length }}
+        z       ; {{ ('<' ~ 'line\\n' * 200000 ~ 'z>') | regex_replace('<(\\\\s|\\\\S)+?>', '\\\\1') }}
+        50002   ; {{ ('<' ~ 'line\\n' * 10000 ~ '>') | regex_search('<(.|\\r?\\n)*>') | length }}
+        20000   ; {{ range(40000) | map('string') | unique | difference(range(20000) | map('string')) | length }}
+        """)
+    void acceptsLargeValues(String expected, String template) {
+        assertThat(render(template)).isEqualTo(expected);
     }
 
     private static void assertRejected(

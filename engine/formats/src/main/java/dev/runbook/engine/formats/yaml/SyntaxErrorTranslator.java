@@ -91,10 +91,6 @@ final class SyntaxErrorTranslator {
                 "remove the character, or use an escape sequence in a double-quoted string");
     }
 
-    static Problem translateError(NestingTooDeepException error) {
-        return createProblem(error.position(), "maximum nesting depth exceeded", "");
-    }
-
     private static Problem createFlowCollectionProblem(String closing, SourcePosition at, SourcePosition opened) {
         return at.line() == opened.line()
                 ? createProblem(at, "expected a comma or " + closing, "quote the value if this character is part of it")

@@ -13,16 +13,15 @@ import java.util.function.Consumer;
  * expanded.
  */
 final class YamlAliasResolver {
-    private static final int MAXIMUM_ALIASES = 1_000;
+
     private static final int MAXIMUM_VALUES = 500_000;
 
     private record AnchoredValue(Optional<YamlValue> value, int values) {}
 
     private final Map<String, AnchoredValue> anchors = new HashMap<>();
     private final Consumer<Problem> problems;
-    private int aliasCount;
+
     private int valueCount;
-    private boolean limitReported;
 
     YamlAliasResolver(Consumer<Problem> problems) {
         this.problems = problems;
@@ -33,7 +32,7 @@ final class YamlAliasResolver {
     }
 
     void countValue(SourcePosition position) {
-        countValuesAndCheckLimits(1, position);
+        countValues(1, position);
     }
 
     void beginAnchor(String anchor) {
@@ -60,23 +59,19 @@ final class YamlAliasResolver {
                     Problem.at(position, "yaml-alias", "alias *" + name + " is used inside its own anchor", ""));
             return Optional.empty();
         }
-        aliasCount++;
-        return countValuesAndCheckLimits(anchored.values(), position) ? anchored.value() : Optional.empty();
+        countValues(anchored.values(), position);
+        return anchored.value();
     }
 
-    private boolean countValuesAndCheckLimits(int values, SourcePosition position) {
-        valueCount = Math.min(valueCount + values, MAXIMUM_VALUES + 1);
-        if (aliasCount <= MAXIMUM_ALIASES && valueCount <= MAXIMUM_VALUES) {
-            return true;
-        }
-        if (!limitReported) {
-            limitReported = true;
-            problems.accept(Problem.at(
+    private void countValues(int values, SourcePosition position) {
+        valueCount += values;
+        if (valueCount > MAXIMUM_VALUES) {
+            throw new YamlLimitException(Problem.at(
                     position,
                     "yaml-too-large",
-                    "the YAML aliases expand to too many values",
-                    "replace the aliases with their values, or make the file smaller"));
+                    "the document exceeds the limit of " + MAXIMUM_VALUES
+                            + " keys and values, with its aliases expanded",
+                    "split the file, or use fewer aliases of large values"));
         }
-        return false;
     }
 }

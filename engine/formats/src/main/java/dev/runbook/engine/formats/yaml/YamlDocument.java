@@ -37,16 +37,16 @@ public record YamlDocument(Optional<YamlValue> root, List<Problem> problems) {
      */
     public static YamlDocument parse(String file, String text, YamlDialect dialect) {
         var withoutBom = text.startsWith("\uFEFF") ? text.substring(1) : text;
-        var source = new SourceText(file, withoutBom);
         if (withoutBom.length() > MAXIMUM_CHARACTERS) {
             var problem = Problem.at(
-                    source.position(0, 0, 1),
+                    new SourceText(file, "").position(0, 0, 1),
                     "yaml-too-large",
                     "the file has " + withoutBom.length() + " characters, which exceeds the limit of "
                             + MAXIMUM_CHARACTERS,
                     "check that you specified the correct file");
             return new YamlDocument(Optional.empty(), List.of(problem));
         }
+        var source = new SourceText(file, withoutBom);
         var settings = LoadSettings.builder()
                 .setLabel(file)
                 .setUseMarks(true)
@@ -63,8 +63,8 @@ public record YamlDocument(Optional<YamlValue> root, List<Problem> problems) {
             return new YamlDocument(root, problems);
         } catch (MarkedYamlEngineException syntax) {
             problems.add(SyntaxErrorTranslator.translateError(syntax, source));
-        } catch (NestingTooDeepException nested) {
-            problems.add(SyntaxErrorTranslator.translateError(nested));
+        } catch (YamlLimitException limit) {
+            problems.add(limit.problem());
         } catch (ReaderException character) {
             problems.add(SyntaxErrorTranslator.translateInvalidCharacter(withoutBom, character, source));
         }

@@ -88,8 +88,11 @@ final class YamlTreeBuilder {
 
     private YamlValue build(Event event, Iterator<Event> events, int depth) {
         if (depth == MAXIMUM_DEPTH) {
-            // Abort parsing instead of recording an error, because continuing would nest the YAML values even deeper.
-            throw new NestingTooDeepException(getPosition(event));
+            throw new YamlLimitException(Problem.at(
+                    getPosition(event),
+                    "yaml-syntax",
+                    "the nesting exceeds the limit of " + MAXIMUM_DEPTH + " levels",
+                    "check the brackets, or move the inner values to a variable"));
         }
         if (event instanceof ScalarEvent scalar) {
             return buildScalar(scalar);

@@ -84,7 +84,7 @@ class YamlDocumentTest {
     void limitsNestingDepthAndAliasExpansion() {
         var deep = YamlDocument.parse("f", "[".repeat(1000) + "]".repeat(1000), YamlDialect.RUNBOOK);
         assertThat(formatProblem(deep.problems().getFirst()))
-                .isEqualTo("1:65 yaml-syntax: maximum nesting depth exceeded");
+                .isEqualTo("1:65 yaml-syntax: the nesting exceeds the limit of 64 levels");
 
         var laughs = new StringBuilder("a0: &a0 [x, x, x, x, x, x, x, x, x]\n");
         for (var i = 1; i < 10; i++) {
@@ -93,6 +93,13 @@ class YamlDocumentTest {
         var bomb = YamlDocument.parse("f", laughs.toString(), YamlDialect.INVENTORY);
         assertThat(bomb.problems()).hasSize(1);
         assertThat(bomb.problems().getFirst().code()).isEqualTo("yaml-too-large");
+    }
+
+    @Test
+    void acceptsOneAliasForEachHostOfLargeInventory() {
+        var text = "- &defaults {user: deploy}\n" + "- {<<: *defaults}\n".repeat(2000);
+        assertThat(YamlDocument.parse("f", text, YamlDialect.INVENTORY).problems())
+                .isEmpty();
     }
 
     @Test

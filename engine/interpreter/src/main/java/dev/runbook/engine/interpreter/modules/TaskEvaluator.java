@@ -50,6 +50,8 @@ public record TaskEvaluator(VariableSources sources, TaskScope scope, boolean is
                     .at(position);
         } catch (JinjaException e) {
             throw e.at(position);
+        } finally {
+            scope.clearCache();
         }
     }
 

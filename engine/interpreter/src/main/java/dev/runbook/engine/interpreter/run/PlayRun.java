@@ -79,6 +79,8 @@ final class PlayRun {
     /** The task variable that adds a checkpoint after its task. Ansible ignores it like any other unused variable. */
     private static final String CHECKPOINT = "runbook_checkpoint";
 
+    private static final int MAX_TASK_ITEMS = 250_000;
+
     private final VariableSources sources;
     private final HostSelector selector;
     private final ReachedSteps reachedSteps;
@@ -101,6 +103,9 @@ final class PlayRun {
 
     /** The hosts of the current batch. In a runbook, {@link PlayHosts#batch} has only those of the current step. */
     private List<HostState> wholeBatch = List.of();
+
+    /** How often the loops of the enclosing includes repeat the current task. */
+    private long repetitions = 1;
 
     private boolean isInHandler;
     private boolean isInSerialBlock;
@@ -696,7 +701,7 @@ final class PlayRun {
         if (isInHandler && forcesHandlers) {
             handlerRuns.addAll(runs);
         }
-        runs.forEach(TaskRun::start);
+        start(task, runs);
         // The output of a runbook lists its steps instead. Ansible does not count `meta` as a task.
         if (task.source().isEmpty() && !task.is(PlayControl.META)) {
             var summary = TaskSummary.of(scope, writer.findPlay(), runs);
@@ -733,6 +738,24 @@ final class PlayRun {
         guards.runGuardedBy(ownGuards, () -> runInclusions(task, runs));
         if (hasCheckpoint(task, scope)) {
             writeCheckpoint(task, runs);
+        }
+    }
+
+    /** Evaluates the loops, and ends the play if their items, the hosts and the enclosing loops multiply to too much work. */
+    private void start(Task task, List<TaskRun> runs) {
+        long items = 0;
+        for (var run : runs) {
+            run.start();
+            items += run.countRemainingItems();
+            if (items * repetitions > MAX_TASK_ITEMS) {
+                problems.report(Problem.at(
+                        task.own().position(),
+                        "evaluation-limit",
+                        "the task exceeds the limit of " + MAX_TASK_ITEMS
+                                + " items, counted over all hosts and the loops of enclosing includes",
+                        "pass the whole list to one task, as with `template`, or use `serial` or --limit"));
+                throw new Stages.RunFailedException();
+            }
         }
     }
 
@@ -989,6 +1012,11 @@ final class PlayRun {
                 loaded.add(() -> runInDoubt(inclusion.hosts(), hosts -> run(nodes, hosts)));
             });
         }
+        long outer = repetitions;
+        repetitions *= runs.stream()
+                .mapToLong(run ->
+                        run.items.stream().filter(item -> !item.isSkipped()).count())
+                .reduce(1, Math::max);
         openIncludes.push(task.own().position());
         try {
             var entering = loaded.isEmpty() ? List.<HostState>of() : listActive(members.batch);
@@ -996,6 +1024,7 @@ final class PlayRun {
             entering.forEach(HostState::leaveBlock);
         } finally {
             openIncludes.pop();
+            repetitions = outer;
         }
     }
 

@@ -68,6 +68,9 @@ final class TaskRun {
      */
     private final Set<Integer> itemsWithPathsInDoubt = new HashSet<>();
 
+    /** The variables that the items before the last one have set for this host. */
+    private final Map<String, Object> earlierVariables = new HashMap<>();
+
     private boolean isLoop;
     private Privacy itemPrivacy = Privacy.PUBLIC;
     private Optional<String> unknownItems = Optional.empty();
@@ -113,6 +116,11 @@ final class TaskRun {
         }
     }
 
+    /** Returns the number of items that have not started. */
+    int countRemainingItems() {
+        return iterations.size();
+    }
+
     /** Returns what the items of the loop derive from. */
     Privacy itemPrivacy() {
         return itemPrivacy;
@@ -124,7 +132,7 @@ final class TaskRun {
             var earlier = earlierAttempts.pollFirst();
             if (earlier != null && earlier.result.failure.isEmpty()) {
                 iterations.removeFirst();
-                items.add(earlier);
+                addItem(earlier);
                 continue;
             }
             // As in Ansible, an item sees the facts of the earlier items and the result of the previous item.
@@ -135,21 +143,33 @@ final class TaskRun {
                 if (previous.result.endsLoop) {
                     return;
                 }
-                items.stream()
-                        .filter(item -> item.factOwner.isEmpty())
-                        .forEach(item -> visible.putAll(item.result.variables));
+                visible.putAll(earlierVariables);
+                visible.putAll(listOwnVariables(previous));
                 var result = previous.isWaiting()
                         ? PREVIOUS_RESULT
                         : Variable.computed(() -> getResultWithItem(previous), previous::isPrivate);
                 register.ifPresent(name -> visible.put(name, result));
             }
             var item = new ItemRun(this, iterations.removeFirst(), visible, doubt);
-            items.add(item);
+            addItem(item);
             item.startAfter(items.size() == 1 ? Duration.ZERO : itemPause);
             if (item.isWaiting()) {
                 waiting.add(item);
             }
         }
+    }
+
+    private void addItem(ItemRun item) {
+        if (items.isEmpty()) {
+            earlierVariables.clear();
+        } else {
+            earlierVariables.putAll(listOwnVariables(items.getLast()));
+        }
+        items.add(item);
+    }
+
+    private static Map<String, Object> listOwnVariables(ItemRun item) {
+        return item.factOwner.isEmpty() ? item.result.variables : Map.of();
     }
 
     /** Returns whether the next item is skipped, or is a step that needs nothing from the items that wait. */
@@ -234,7 +254,7 @@ final class TaskRun {
     }
 
     boolean hasLeftPathsInDoubt(ItemRun item) {
-        return itemsWithPathsInDoubt.contains(items.indexOf(item));
+        return !itemsWithPathsInDoubt.isEmpty() && itemsWithPathsInDoubt.contains(items.indexOf(item));
     }
 
     /** Returns the first failure that the task does not ignore. */
@@ -266,11 +286,7 @@ final class TaskRun {
     }
 
     private Trigger getChange() {
-        var change = Trigger.NEVER;
-        for (var item : items) {
-            change = change.or(item.result.change);
-        }
-        return change;
+        return Trigger.anyOf(items.stream().map(item -> item.result.change).toList());
     }
 
     /** Returns the names and topics that the task notifies. As in Ansible, a change of any item counts for all items. */

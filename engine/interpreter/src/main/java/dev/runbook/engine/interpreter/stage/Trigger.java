@@ -27,12 +27,20 @@ public record Trigger(boolean isCertain, List<HostStep> steps, Optional<String> 
     }
 
     public Trigger or(Trigger other) {
-        if (isCertain || other.isCertain) {
-            return ALWAYS;
+        return anyOf(List.of(this, other));
+    }
+
+    public static Trigger anyOf(List<Trigger> triggers) {
+        var steps = new LinkedHashSet<HostStep>();
+        Optional<String> doubt = Optional.empty();
+        for (var trigger : triggers) {
+            if (trigger.isCertain) {
+                return ALWAYS;
+            }
+            steps.addAll(trigger.steps);
+            doubt = doubt.or(trigger::doubt);
         }
-        var all = new LinkedHashSet<>(steps);
-        all.addAll(other.steps);
-        return new Trigger(false, List.copyOf(all), doubt.or(other::doubt));
+        return new Trigger(false, List.copyOf(steps), doubt);
     }
 
     /** Returns this trigger without the steps that have run. */

@@ -209,11 +209,12 @@ record Lookups(TaskScope scope) {
         return flat;
     }
 
-    private static List<List<Object>> multiply(List<Object> lists) {
-        List<List<Object>> rows = List.of(List.of());
+    private static List<List<Object>> multiply(List<Object> terms) {
+        var lists = terms.stream().map(term -> flatten(List.of(term), 1)).toList();
+        List<List<Object>> rows = Values.checkProduct(lists) ? List.of(List.of()) : List.of();
         for (var list : lists) {
             rows = rows.stream()
-                    .flatMap(row -> flatten(List.of(list), 1).stream().map(item -> flatten(List.of(row, item), 1)))
+                    .flatMap(row -> list.stream().map(item -> flatten(List.of(row, item), 1)))
                     .toList();
         }
         return rows;

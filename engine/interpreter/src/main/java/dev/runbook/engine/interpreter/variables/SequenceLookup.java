@@ -15,8 +15,6 @@ import java.util.regex.Pattern;
 
 /** The lookup {@code sequence}. A term is either {@code [START-]END[/STRIDE][:FORMAT]} or a list of NAME=VALUE. */
 final class SequenceLookup {
-    /** Jinja's sandbox has the same limit for {@code range}. */
-    private static final int MAX_ITEMS = 100_000;
 
     private static final Pattern SHORT_FORM =
             Pattern.compile("(?:(?<start>\\d+)-)?(?<end>\\d+)(?:/(?<stride>\\d+))?(?::(?<format>.+))?");
@@ -30,6 +28,7 @@ final class SequenceLookup {
             var settings = new ModuleArguments(new HashMap<>(options), Set.of());
             parseTerm(Values.toText(term), settings);
             items.addAll(listItems(settings));
+            Values.checkItemCount("the sequence", items.size());
         }
         return items;
     }
@@ -75,9 +74,7 @@ final class SequenceLookup {
                     "a sequence with the stride " + stride + " cannot count from " + start + " to " + end);
         }
         long length = (end - start) / stride + 1;
-        if (length > MAX_ITEMS) {
-            throw JinjaException.unsupported("a sequence of more than " + MAX_ITEMS + " items");
-        }
+        Values.checkItemCount("the sequence", (double) length);
         var items = new ArrayList<String>();
         for (long index = 0; index < length; index++) {
             items.add(PythonFormat.formatWithPercent(format, start + index * stride));

@@ -57,6 +57,7 @@ public record TaskLoop(TaskScope scope) {
         List<Object> items;
         try {
             items = listItems(entry);
+            Values.checkItemCount("the loop", items.size());
         } catch (JinjaException e) {
             // As in Ansible, a task that is skipped anyway may have an undefined list.
             if (e.kind() == JinjaException.Kind.UNDEFINED && isSkippedWithoutItem()) {

@@ -57,6 +57,8 @@ public final class TaskScope {
     private static final Pattern PARTIAL_RESULT =
             Pattern.compile("(?<![^\\s\"'{,])" + LazyMap.UNAVAILABLE_KEYS + "[\"']?[:=]");
 
+    private static final Set<String> LOOKUP_FUNCTIONS = Set.of("lookup", "query", "q");
+
     /** Stands for an argument that a forecast does not know. Most modules accept an absolute path. */
     private static final String PLACEHOLDER = "/unknown";
 
@@ -242,6 +244,11 @@ public final class TaskScope {
         return variables.lookUp(name);
     }
 
+    /** Drops the cached values. The call of a module keeps its scope for the whole run. */
+    public void clearCache() {
+        variables.clearCache();
+    }
+
     private Optional<Object> find(String name) {
         var value = findSpecial(name);
         if (value.isEmpty()) {
@@ -346,9 +353,10 @@ public final class TaskScope {
     private Optional<Object> findGatheredFact(String name) {
         if (state.factUser.isEmpty() || !name.matches("user_id|user_dir|env")) {
             var facts = state.facts.orElseThrow().get();
-            if (facts.containsKey("interfaces")
+            if (!facts.containsKey(name)
+                    && facts.containsKey("interfaces")
                     && InventoryIndex.INTERFACE.matcher(name).matches()) {
-                return Optional.of(facts.getOrDefault(name, JinjaValue.Undefined.of("interface \"" + name + "\"")));
+                return Optional.of(JinjaValue.Undefined.of("interface \"" + name + "\""));
             }
             return Optional.ofNullable(facts.get(name));
         }
@@ -360,7 +368,7 @@ public final class TaskScope {
     /** Ansible gathers more facts, so a missing key does not mean that a fact is undefined. */
     private static Object markIncomplete(String name, Object value) {
         return value instanceof Map<?, ?> map && !map.isEmpty()
-                ? new LazyMap(map.keySet(), key -> Objects.requireNonNull(map.get(key)), key -> {
+                ? LazyMap.withSharedKeys(map.keySet(), key -> Objects.requireNonNull(map.get(key)), key -> {
                             if (map.containsKey("device")
                                     && key.toString().matches("ipv4|ipv4_secondaries|ipv6|macaddress")) {
                                 return JinjaValue.Undefined.of("fact " + name + "." + key);
@@ -395,8 +403,7 @@ public final class TaskScope {
                         .findDoubt(state.name())
                         .map(subject -> read(Variable.unknown(subject, false)))
                         .orElse(null);
-            case "hostvars" ->
-                LazyMap.withSharedKeys(sources.inventory().current().hostNames(), this::viewHost);
+            case "hostvars" -> viewHosts();
             case "ansible_check_mode", "ansible_diff_mode" -> false;
             case "ansible_verbosity" -> 0L;
             case "ansible_version" ->
@@ -483,30 +490,30 @@ public final class TaskScope {
         Function<Object, Object> values = key -> {
             var name = key.toString();
             // The lookup functions belong to templates, and are not variables of a host.
-            return name.matches("lookup|query|q") && !scope.listVariableNames().contains(name)
+            return LOOKUP_FUNCTIONS.contains(name) && !scope.listVariableNames().contains(name)
                     ? JinjaValue.Undefined.ofVariable(name)
                     : scope.lookUp(name);
         };
-        return new LazyMap(List.of("inventory_hostname"), values, values).withIncompleteKeys("the variables of a host");
+        return LazyMap.withSharedKeys(Set.of("inventory_hostname"), values)
+                .withIncompleteKeys("the variables of a host");
     }
 
-    /** Returns an entry of {@code hostvars}, which has neither the variables of the play nor those of its roles. */
-    private Object viewHost(Object name) {
+    /** Returns {@code hostvars}, whose entries have neither the variables of the play nor those of its roles. */
+    private Object viewHosts() {
         var empty = Mapping.empty(play.keys().position());
-        return orUndefined(
-                name.toString(),
-                sources.inventory().current().findHost(name.toString()).map(host -> {
-                    var outside = new Play(empty, play.directory());
-                    var scope = new TaskScope(
-                            sources,
-                            outside,
-                            members,
-                            Task.ofPlay(empty),
-                            sources.inventory().getData(host),
-                            Map.of());
-                    scope.origin = origin;
-                    return view(scope);
-                }));
+        var outside = new Play(empty, play.directory());
+        var root = Task.ofPlay(empty);
+        var inventory = sources.inventory();
+        return LazyMap.withSharedKeys(
+                inventory.current().hostNames(),
+                name -> orUndefined(
+                        name.toString(),
+                        inventory.current().findHost(name.toString()).map(host -> {
+                            var scope =
+                                    new TaskScope(sources, outside, members, root, inventory.getData(host), Map.of());
+                            scope.origin = origin;
+                            return view(scope);
+                        })));
     }
 
     /** Returns the variables whose names start with {@code ansible_}, and whose values come from the playbook. */

@@ -33,17 +33,15 @@ public final class HostListParser {
     }
 
     private static void addHostEntry(UnresolvedInventory draft, String hostSpec, Consumer<Problem> problems) {
-        try {
-            var entry = HostRange.parseEntry(hostSpec);
-            for (var host : entry.names()) {
-                draft.addHost(InventoryGroup.UNGROUPED, host);
-                entry.port()
-                        .ifPresent(port -> draft.getOrCreateHostVars(host)
-                                .put("ansible_port", YamlDocument.createStringScalar("-i", port)));
-            }
-        } catch (IllegalArgumentException range) {
-            problems.accept(Problem.onCommandLine(
-                    "host-range", "-i " + hostSpec + ": " + range.getMessage(), "specify a range as [1:3] or [a:c]"));
+        var entry = draft.addHosts(
+                InventoryGroup.UNGROUPED,
+                hostSpec,
+                (summary, hint) ->
+                        problems.accept(Problem.onCommandLine("host-range", "-i " + hostSpec + ": " + summary, hint)));
+        for (var host : entry.names()) {
+            entry.port()
+                    .ifPresent(port -> draft.getOrCreateHostVars(host)
+                            .put("ansible_port", YamlDocument.createStringScalar("-i", port)));
         }
     }
 }

@@ -11,12 +11,14 @@ final class HostRange {
     private static final Pattern RANGE =
             Pattern.compile("\\[(?:(\\d+):(\\d+)(?::(\\d+))?|([a-zA-Z]):([a-zA-Z])(?::(\\d+))?)]");
     private static final Pattern BRACKETED = Pattern.compile("\\[([^]]+)](?::(\\d{1,5}))?");
-    private static final Pattern WITH_PORT = Pattern.compile("((?:[^:\\[\\]]|\\[[^]]*])+):(\\d{1,5})");
+    private static final Pattern WITH_PORT = Pattern.compile("((?:[^:\\[\\]]|\\[[^]]*])++):(\\d{1,5})");
     private static final int MAX_HOSTS = 10_000;
 
     private HostRange() {}
 
-    record HostEntry(List<String> names, Optional<String> port) {}
+    record HostEntry(List<String> names, Optional<String> port) {
+        static final HostEntry NONE = new HostEntry(List.of(), Optional.empty());
+    }
 
     /**
      * Parses a host entry as Ansible does in every inventory format, for example {@code cp[1:3]}, {@code cp1:2222} or
@@ -36,21 +38,22 @@ final class HostRange {
     }
 
     static List<String> expand(String name) {
-        List<String> names = List.of(name);
+        List<String> names = List.of("");
+        int copied = 0;
         // Expand host name ranges from left to right, so that the rightmost range varies fastest, as in Ansible.
-        for (var matcher = RANGE.matcher(name); matcher.find(); ) {
-            var values = expandRange(matcher.toMatchResult());
-            List<String> expanded = new ArrayList<>();
-            for (var prefix : names) {
-                for (var value : values) {
-                    expanded.add(prefix.replaceFirst(Pattern.quote(matcher.group()), value));
-                }
-            }
-            if (expanded.size() > MAX_HOSTS) {
+        for (var range : RANGE.matcher(name).results().toList()) {
+            var values = expandRange(range);
+            if (names.size() * values.size() > MAX_HOSTS) {
                 throw new IllegalArgumentException("the host range expands to more than " + MAX_HOSTS + " hosts");
             }
-            names = expanded;
+            var between = name.substring(copied, range.start());
+            names = names.stream()
+                    .flatMap(prefix -> values.stream().map(value -> prefix + between + value))
+                    .toList();
+            copied = range.end();
         }
+        var suffix = name.substring(copied);
+        names = names.stream().map(prefix -> prefix + suffix).toList();
         if (names.getFirst().contains("[") || names.getFirst().contains("]")) {
             throw new IllegalArgumentException("the brackets in the host name do not contain a valid range");
         }
@@ -73,7 +76,8 @@ final class HostRange {
         var width = numeric && range.group(1).startsWith("0") ? range.group(1).length() : 1;
         List<String> values = new ArrayList<>();
         for (var value = first; value <= last; value += step) {
-            values.add(numeric ? String.format("%0" + width + "d", value) : Character.toString(value));
+            var text = numeric ? Integer.toString(value) : Character.toString(value);
+            values.add("0".repeat(Math.max(0, width - text.length())) + text);
         }
         return values;
     }

@@ -105,6 +105,12 @@ public final class HostVariables {
         return value;
     }
 
+    /** Drops the cached values, which can be as large as the inventory. */
+    public void clearCache() {
+        values.clear();
+        evaluation.views().clear();
+    }
+
     /** Evaluates the templates in a value with these variables. The result may be or contain an {@link Undefined}. */
     public Object evaluate(YamlValue value) {
         return evaluate(value, List.of(""));

@@ -162,19 +162,11 @@ final class IniInventoryParser {
                     "change the file extension to .yml, or remove the colon"));
             return;
         }
-        try {
-            var entry = HostRange.parseEntry(name);
-            entry.port()
-                    .ifPresent(port ->
-                            vars.putIfAbsent("ansible_port", text.createScalar(position, port, ScalarKind.INT)));
-            for (var host : entry.names()) {
-                draft.addHost(group, host);
-                draft.getOrCreateHostVars(host).putAll(vars);
-            }
-        } catch (IllegalArgumentException range) {
-            problems.accept(Problem.at(
-                    position, "host-range", String.valueOf(range.getMessage()), "specify a range as [1:3] or [a:c]"));
-        }
+        var entry = draft.addHosts(
+                group, name, (summary, hint) -> problems.accept(Problem.at(position, "host-range", summary, hint)));
+        entry.port()
+                .ifPresent(port -> vars.putIfAbsent("ansible_port", text.createScalar(position, port, ScalarKind.INT)));
+        entry.names().forEach(host -> draft.getOrCreateHostVars(host).putAll(vars));
     }
 
     private void readChildLine(int number, int column, String line) {

@@ -70,7 +70,8 @@ public final class Inventory {
 
     /** Returns the host with the given name, which may be the implicit localhost. */
     public Optional<InventoryHost> findHost(String name) {
-        return findHosts(Set.of(name)).stream().findFirst();
+        var position = positions.get(name);
+        return position == null ? findHosts(Set.of(name)).stream().findFirst() : Optional.of(hosts.get(position));
     }
 
     /** Returns the named hosts in inventory order. If Ansible's implicit localhost is requested, it comes last. */

@@ -4,7 +4,6 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SourcePosition;
 import dev.runbook.engine.formats.text.SpellingSuggester;
 import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
-import dev.runbook.engine.language.inventory.UnresolvedInventory.UnresolvedGroup;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,15 +20,24 @@ import java.util.function.Consumer;
 final class InventoryGroupTree {
     private static final String PRIORITY = "ansible_group_priority";
 
+    private static final int MAX_DEPTH = 100;
+
     private final UnresolvedInventory draft;
     private final Map<String, Set<String>> parents = new HashMap<>();
     private final Map<String, Integer> depths = new HashMap<>();
     private final Map<String, Set<String>> members = new HashMap<>();
 
+    /** The number of levels in each checked group, including the group itself. */
+    private final Map<String, Integer> heights = new HashMap<>();
+
+    private boolean isTooDeep;
+
     /** Validates the inventory groups, and makes each top-level group a child of {@code all}. */
     InventoryGroupTree(UnresolvedInventory draft, Consumer<Problem> problems) {
         this.draft = draft;
-        rejectCycles(problems);
+        for (var name : List.copyOf(draft.groups.keySet())) {
+            checkNesting(name, new ArrayDeque<>(), problems);
+        }
         draft.groups.forEach((name, group) -> group.children.forEach((child, position) -> {
             parents.computeIfAbsent(child, ignored -> new HashSet<>()).add(name);
             checkChildGroupIsDefined(child, position, problems);
@@ -81,11 +89,9 @@ final class InventoryGroupTree {
         return List.copyOf(ordered);
     }
 
-    /** Returns a host's groups in ascending precedence, sorted by depth, ansible_group_priority and name. */
-    List<String> listGroupsByPrecedence(String host) {
-        return draft.groups.keySet().stream()
-                .filter(group ->
-                        !group.equals(InventoryGroup.ALL) && collectHosts(group).contains(host))
+    /** Returns the groups of a host in ascending precedence, sorted by depth, ansible_group_priority and name. */
+    List<String> sortByPrecedence(List<String> groups) {
+        return groups.stream()
                 .sorted(Comparator.comparingInt(this::computeDepth)
                         .thenComparingLong(this::readPriority)
                         .thenComparing(Comparator.naturalOrder()))
@@ -152,29 +158,44 @@ final class InventoryGroupTree {
                 SpellingSuggester.findMostSimilarName(child, known).isPresent() ? problem : problem.asWarning());
     }
 
-    private void rejectCycles(Consumer<Problem> problems) {
-        Set<String> done = new HashSet<>();
-        for (var name : List.copyOf(draft.groups.keySet())) {
-            detectCycles(name, new ArrayDeque<>(), done, problems);
-        }
-    }
-
-    private void detectCycles(String name, Deque<String> path, Set<String> done, Consumer<Problem> problems) {
-        if (!done.add(name)) {
-            return;
+    /** Removes each edge that causes a cycle or too many levels, so that the rest of the inventory can still be checked. */
+    private int checkNesting(String name, Deque<String> path, Consumer<Problem> problems) {
+        var known = heights.get(name);
+        if (known != null) {
+            return known;
         }
         path.addLast(name);
-        UnresolvedGroup group = draft.getOrCreateGroup(name);
-        for (var child : Map.copyOf(group.children).entrySet()) {
+        int height = 1;
+        var children = draft.getOrCreateGroup(name).children.entrySet().iterator();
+        while (children.hasNext()) {
+            var child = children.next();
             if (path.contains(child.getKey()) || child.getKey().equals(InventoryGroup.ALL)) {
                 problems.accept(createCycleProblem(child.getKey(), child.getValue(), path));
-                // Remove the edge that causes the cycle, so that the rest of the inventory can still be checked.
-                group.children.remove(child.getKey());
+                children.remove();
+                continue;
+            }
+            int below = path.size() == MAX_DEPTH ? 1 : checkNesting(child.getKey(), path, problems);
+            if (path.size() + below > MAX_DEPTH) {
+                reportDepth(child.getKey(), child.getValue(), problems);
+                children.remove();
             } else {
-                detectCycles(child.getKey(), path, done, problems);
+                height = Math.max(height, below + 1);
             }
         }
         path.removeLast();
+        heights.put(name, height);
+        return height;
+    }
+
+    private void reportDepth(String child, SourcePosition position, Consumer<Problem> problems) {
+        if (!isTooDeep) {
+            problems.accept(Problem.at(
+                    position,
+                    "inventory-structure",
+                    "with group " + child + ", the nesting of groups exceeds the limit of " + MAX_DEPTH + " levels",
+                    "make the lower groups direct children of a higher group"));
+        }
+        isTooDeep = true;
     }
 
     private static Problem createCycleProblem(String child, SourcePosition position, Deque<String> path) {

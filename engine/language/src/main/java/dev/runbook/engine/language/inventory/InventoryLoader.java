@@ -17,6 +17,7 @@ import dev.runbook.engine.language.inventory.source.TextFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -254,9 +255,17 @@ public final class InventoryLoader {
             Consumer<Problem> groupProblems) {
         var tree = new InventoryGroupTree(draft, groupProblems);
         Map<String, InventoryGroup> groups = new LinkedHashMap<>();
+        var positions = new HashMap<String, Integer>();
+        draft.hosts.keySet().forEach(host -> positions.put(host, positions.size()));
+        var groupsOfHosts = new HashMap<String, List<String>>();
         for (var name : draft.groups.keySet()) {
             var members = tree.collectHosts(name);
-            var ordered = draft.hosts.keySet().stream().filter(members::contains);
+            if (!name.equals(InventoryGroup.ALL)) {
+                members.forEach(host -> groupsOfHosts
+                        .computeIfAbsent(host, _ -> new ArrayList<>())
+                        .add(name));
+            }
+            var ordered = members.stream().sorted(Comparator.comparing(host -> positions.getOrDefault(host, 0)));
             groups.put(
                     name,
                     new InventoryGroup(
@@ -277,11 +286,11 @@ public final class InventoryLoader {
                         opaque,
                         report));
         for (var name : draft.hosts.keySet()) {
-            var memberships = tree.listGroupsByPrecedence(name);
+            var memberships = groupsOfHosts.getOrDefault(name, List.of());
             origin.declareHost(
                     name,
-                    groups.keySet().stream().filter(memberships::contains).toList(),
-                    mergeVariables(name, memberships, draft, varsFiles));
+                    List.copyOf(memberships),
+                    mergeVariables(name, tree.sortByPrecedence(memberships), draft, varsFiles));
         }
         var localhost = InventoryHost.IMPLICIT_LOCALHOST.name();
         if (!draft.hosts.containsKey(localhost)) {

@@ -11,12 +11,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /**
  * The hosts and groups as declared, before variable precedence and group nesting are resolved. Several inventories are
  * merged by parsing them all into one instance of this class.
  */
 final class UnresolvedInventory {
+    private static final int MAX_HOSTS = 100_000;
+
+    /** A host counts once for each line that names it. */
+    private static final int MAX_MENTIONS = 1_000_000;
+
     static final class UnresolvedGroup {
         final Map<String, YamlValue> vars = new LinkedHashMap<>();
         /** The child groups, each with its source position in the inventory file. */
@@ -40,6 +46,9 @@ final class UnresolvedInventory {
 
     final String exportHint;
 
+    private int mentions;
+    private boolean isTooLarge;
+
     UnresolvedInventory(String exportHint) {
         this.exportHint = exportHint;
         getOrCreateGroup(InventoryGroup.ALL).defined = true;
@@ -50,11 +59,39 @@ final class UnresolvedInventory {
         return groups.computeIfAbsent(name, ignored -> new UnresolvedGroup());
     }
 
-    void addHost(String group, String host) {
-        if (hosts.putIfAbsent(host, new LinkedHashMap<>()) == null) {
-            currentFile.ifPresent(file -> sources.put(host, file));
+    /** Adds the hosts of an entry such as {@code cp[1:3]:2222}. {@code errors} receives a summary and a hint. */
+    HostRange.HostEntry addHosts(String group, String written, BiConsumer<String, String> errors) {
+        if (isTooLarge) {
+            return HostRange.HostEntry.NONE;
         }
-        getOrCreateGroup(group).hosts.add(host);
+        HostRange.HostEntry entry;
+        try {
+            entry = HostRange.parseEntry(written);
+        } catch (IllegalArgumentException range) {
+            errors.accept(String.valueOf(range.getMessage()), "specify a range as [1:3] or [a:c]");
+            return HostRange.HostEntry.NONE;
+        }
+        for (var host : entry.names()) {
+            if (hosts.putIfAbsent(host, new LinkedHashMap<>()) == null) {
+                currentFile.ifPresent(file -> sources.put(host, file));
+            }
+            getOrCreateGroup(group).hosts.add(host);
+        }
+        mentions += entry.names().size();
+        isTooLarge = hosts.size() > MAX_HOSTS || mentions > MAX_MENTIONS;
+        if (!isTooLarge) {
+            return entry;
+        }
+        errors.accept(
+                "the inventory exceeds the limit of "
+                        + (mentions > MAX_MENTIONS
+                                ? MAX_MENTIONS + " hosts in all groups together"
+                                : MAX_HOSTS + " hosts"),
+                "check the host ranges, or use an inventory with only the hosts of this run");
+        // Resolving the hosts would only delay the error.
+        hosts.clear();
+        groups.values().forEach(each -> each.hosts.clear());
+        return HostRange.HostEntry.NONE;
     }
 
     Map<String, YamlValue> getOrCreateHostVars(String host) {

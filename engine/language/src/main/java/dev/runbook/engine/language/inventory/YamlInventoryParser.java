@@ -68,21 +68,14 @@ record YamlInventoryParser(UnresolvedInventory draft, Consumer<Problem> problems
     }
 
     private void addHosts(String group, Scalar hostSpec, Optional<Mapping> vars) {
-        try {
-            var entry = HostRange.parseEntry(hostSpec.text());
-            for (var name : entry.names()) {
-                draft.addHost(group, name);
-                entry.port()
-                        .ifPresent(port ->
-                                draft.getOrCreateHostVars(name).putIfAbsent("ansible_port", hostSpec.withText(port)));
-                vars.ifPresent(source -> copyVariables(source, draft.getOrCreateHostVars(name)));
-            }
-        } catch (IllegalArgumentException range) {
-            problems.accept(Problem.at(
-                    hostSpec.position(),
-                    "host-range",
-                    String.valueOf(range.getMessage()),
-                    "specify a range as [1:3] or [a:c]"));
+        var entry = draft.addHosts(
+                group,
+                hostSpec.text(),
+                (summary, hint) -> problems.accept(Problem.at(hostSpec.position(), "host-range", summary, hint)));
+        for (var name : entry.names()) {
+            var own = draft.getOrCreateHostVars(name);
+            entry.port().ifPresent(port -> own.putIfAbsent("ansible_port", hostSpec.withText(port)));
+            vars.ifPresent(source -> copyVariables(source, own));
         }
     }
 

@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,6 +78,45 @@ class InventoryLoaderTest {
         """)
     void expandsHostRanges(String name, String expected) {
         assertThat(String.join(" ", HostRange.expand(name))).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        1    | a[0:9999]b[0:9999]       | more than 10000 hosts
+        11   | n%1$d-[0:9999]           | limit of 100000 hosts
+        3000 | [g%1$d:children];g%2$d   | limit of 100 levels
+        3000 | [g%2$d:children];g%1$d   | limit of 100 levels
+        """)
+    void refusesInventoryBeyondLimit(int count, String lines, String reason) throws IOException {
+        write(
+                "hosts.ini",
+                IntStream.range(0, count)
+                                .mapToObj(index ->
+                                        lines.formatted(index, index + 1).replace(';', '\n') + "\n")
+                                .collect(Collectors.joining())
+                        + "[g0]\n[g" + count + "]\n");
+        load("hosts.ini");
+        assertThat(problems)
+                .singleElement()
+                .extracting(Problem::summary)
+                .asString()
+                .contains(reason);
+    }
+
+    /** The expected values are those of Python's literal_eval, with bytes decoded as Ansible decodes them. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        b'text'        | text
+        B"\\xc3\\xbc" | \u00fc
+        u'a' "b"       | ab
+        r'a\\n'       | a\\n
+        [b'a', 1]      | [a, 1]
+        b'a' 'b'       | b'a' 'b'
+        f'a'           | f'a'
+        """)
+    void readsPrefixedStringsInIniInventory(String literal, String expected) throws IOException {
+        write("hosts.ini", "h\n[all:vars]\nv=" + literal + "\n");
+        assertThat(formatVariables(load("hosts.ini"), "h")).isEqualTo("{v=" + expected + "}");
     }
 
     /** The expected values match the output of ansible-inventory 2.19. */

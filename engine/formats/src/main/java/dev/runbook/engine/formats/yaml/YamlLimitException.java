@@ -1,0 +1,17 @@
+package dev.runbook.engine.formats.yaml;
+
+import dev.runbook.api.model.Problem;
+
+/** Ends the parsing of a document that exceeds a limit. */
+final class YamlLimitException extends RuntimeException {
+    private final transient Problem problem;
+
+    YamlLimitException(Problem problem) {
+        super(problem.summary(), null, false, false);
+        this.problem = problem;
+    }
+
+    Problem problem() {
+        return problem;
+    }
+}
