@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Applies a retention policy to the backups of one cluster. Regardless of the policy, the newest complete backup, the
@@ -32,7 +33,9 @@ public final class RetentionEvaluator {
     private RetentionEvaluator(RetentionPolicy policy, List<StoredBackup> backups, Instant now) {
         this.policy = policy;
         this.now = now;
-        this.newestFirst = backups.stream()
+        var byName = backups.stream()
+                .collect(Collectors.toMap(StoredBackup::name, backup -> backup, StoredBackup::mergeWith));
+        this.newestFirst = byName.values().stream()
                 .sorted(Comparator.comparing(StoredBackup::name, BackupName.OLDEST_FIRST.reversed()))
                 .toList();
     }
@@ -40,11 +43,11 @@ public final class RetentionEvaluator {
     /** The decision to keep or delete a backup, with a short reason such as {@code last, daily}. */
     public record RetentionDecision(StoredBackup backup, boolean kept, String reason) {}
 
-    /** Decides in the same way, but also keeps the given backups, which no later backup continues. */
+    /** Returns one decision for each name. Keeps the given backups, which no later backup continues. */
     public static List<RetentionDecision> decideRetention(
             RetentionPolicy policy, List<StoredBackup> backups, Set<BackupName> uncontinued, Instant now) {
         var evaluator = new RetentionEvaluator(policy, backups, now);
-        backups.stream()
+        evaluator.newestFirst.stream()
                 .filter(backup -> uncontinued.contains(backup.name()))
                 .forEach(backup -> evaluator.protectFromDeletion(
                         backup,

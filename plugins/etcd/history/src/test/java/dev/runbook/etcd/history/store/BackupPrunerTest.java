@@ -136,6 +136,23 @@ class BackupPrunerTest {
                 .containsExactly("failed");
     }
 
+    /** Copies of a cluster's directory and of its parent leave each backup twice in one store. */
+    @Test
+    void judgesTwoCopiesOfBackupAsOne() throws Exception {
+        samples.add(DRILLED);
+        samples.add(OLD);
+        var twice = new MemoryStore();
+        for (var object : store.list("")) {
+            var content = Files.readAllBytes(directory.resolve("prod").resolve(object.name()));
+            twice.overwrite(object.name(), content);
+            twice.overwrite("prod/" + object.name(), content);
+        }
+        twice.delete("prod/" + OLD.baseName() + ".db.json");
+        var lastTwo = new RetentionPolicy(Map.of(RetentionInterval.LAST, 2), Optional.empty(), Optional.empty());
+
+        assertThat(Pruning.listKept(twice, lastTwo, NOW)).containsExactly(NEW, NEW, OLD, OLD);
+    }
+
     private ClusterBackups readCluster() throws IOException {
         return new StoreSource(store, Optional.empty(), SampleBackups.NOW)
                 .readCatalog()
