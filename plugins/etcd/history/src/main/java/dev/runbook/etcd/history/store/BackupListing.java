@@ -11,7 +11,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** The objects of each backup, newest backup first, as their names show them. */
@@ -52,6 +54,16 @@ record BackupListing(SequencedMap<Entry, List<BackupStoreObject>> backups) {
 
     List<BackupName> listNames() {
         return backups.keySet().stream().map(Entry::name).toList();
+    }
+
+    /** Returns the names of the clusters that have backups in a directory. The check results of deleted backups do not count. */
+    SortedSet<String> listClustersIn(String directory) {
+        return backups.values().stream()
+                .flatMap(List::stream)
+                .filter(object ->
+                        object.directory().equals(directory) && object.role() != BackupStoreObject.ObjectType.CHECK)
+                .map(object -> object.backup().cluster())
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     List<BackupStoreObject> getObjects(Entry backup) {

@@ -1,5 +1,6 @@
 package dev.runbook.etcd.history.store;
 
+import dev.runbook.etcd.backup.BackupName;
 import dev.runbook.etcd.backup.StreamDigest;
 import dev.runbook.etcd.backup.catalog.Backup;
 import dev.runbook.etcd.backup.catalog.BackupException;
@@ -17,10 +18,13 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.apache.commons.io.function.IOConsumer;
 
 /**
@@ -39,6 +43,8 @@ public final class StoreCopier {
     private final BackupStore from;
     private final BackupStore to;
     private final Map<String, Long> destinationSizes = new HashMap<>();
+    private final BackupListing destination;
+    private final Set<String> checkedDirectories = new HashSet<>();
     private final BackupFetcher.DownloadProgressListener progress;
 
     /** Lists the objects that already exist in the destination. */
@@ -48,7 +54,9 @@ public final class StoreCopier {
         this.from = from;
         this.to = to;
         this.progress = progress;
-        to.list("").forEach(object -> destinationSizes.put(object.name(), object.size()));
+        var objects = to.list("");
+        objects.forEach(object -> destinationSizes.put(object.name(), object.size()));
+        destination = BackupListing.of(objects);
     }
 
     /** Names something that a copy would put into the destination without encryption. */
@@ -92,6 +100,7 @@ public final class StoreCopier {
                             + backup.findProblem().get(),
                     "copy a different backup; run `runbook backups list STORE` to list the backups");
         }
+        requireOwnLog(backup);
         int objects = 0;
         long bytes = 0;
         var ordered = backup.parseObjects().stream()
@@ -108,6 +117,27 @@ public final class StoreCopier {
             }
         }
         return new Result(objects, bytes, List.of());
+    }
+
+    /** A directory has one log, and a piece does not name its cluster. The clusters of the source's directory may stay together. */
+    private void requireOwnLog(Backup backup) throws IOException {
+        var cluster = backup.name().cluster();
+        var others = destination.listClustersIn(backup.directory());
+        others.remove(cluster);
+        if (others.isEmpty() || checkedDirectories.contains(backup.directory())) {
+            return;
+        }
+        var source = from.list(backup.resolveObjectName(""));
+        others.removeAll(BackupListing.of(source).listClustersIn(backup.directory()));
+        boolean hasLog = Stream.concat(source.stream().map(StoredObject::name), destinationSizes.keySet().stream())
+                .anyMatch(name -> name.startsWith(backup.resolveObjectName(LogPiece.DIRECTORY)));
+        if (hasLog && !others.isEmpty()) {
+            throw BackupStoreException.forInvalidArgument(
+                    to.url() + " has backups of " + others.getFirst()
+                            + ", which cannot share a directory and its shipped log with " + cluster,
+                    "copy to " + BackupName.resolveInStore(to.urlWithOptions(), cluster) + " instead");
+        }
+        checkedDirectories.add(backup.directory());
     }
 
     private static int getCopyPriority(BackupStoreObject object) {

@@ -2,10 +2,12 @@ package dev.runbook.etcd.history.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.runbook.etcd.backup.BackupName;
 import dev.runbook.etcd.backup.StreamDigest;
 import dev.runbook.etcd.backup.store.BackupStore;
+import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.backup.store.StoredObject;
 import dev.runbook.etcd.backup.store.directory.FileSystemBackupStore;
 import dev.runbook.etcd.core.identity.ClusterId;
@@ -20,6 +22,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LogCopierTest {
     private static final BackupName NAME = SampleBackups.name("2026-12-18T12:00:00Z");
@@ -88,6 +92,29 @@ class LogCopierTest {
                 .isEqualTo(
                         open("prod").list("").stream().map(StoredObject::name).toList());
         assertThat(directory.resolve("second").resolve(first.name())).hasContent("1-2 signature");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"prod", "second"})
+    void refusesToCopyNextToAnotherClusterIfEitherHasLog(String withLog) throws Exception {
+        new SampleBackups(open("prod"), directory).add(NAME);
+        var backup = new StoreSource(open("prod"), Optional.empty(), SampleBackups.NOW)
+                .readOwnCluster()
+                .backups()
+                .getFirst();
+        var other = new BackupName("staging", NAME.taken(), 1, "").baseName() + ".db.zst";
+        open("second").put(other, new byte[1]);
+        open(withLog).put("log/missing-keys-5", new byte[0]);
+        var copier = new StoreCopier(open("prod"), open("second"), (_, _, _) -> {});
+
+        assertThatThrownBy(() -> copier.copy(backup))
+                .hasMessageContaining("has backups of staging")
+                .isInstanceOfSatisfying(
+                        BackupStoreException.class, e -> assertThat(e.hint()).contains("second/prod"));
+        assertThat(open("second").list("prod-")).isEmpty();
+
+        open("prod").put(other, new byte[1]);
+        assertThat(copier.copy(backup).objects()).isPositive();
     }
 
     @Test
