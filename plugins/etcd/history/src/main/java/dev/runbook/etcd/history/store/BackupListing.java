@@ -66,6 +66,16 @@ record BackupListing(SequencedMap<Entry, List<BackupStoreObject>> backups) {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
+    /** Returns the directories in which the cluster of a backup has more than check results. */
+    SortedSet<String> listDirectoriesOf(Entry backup) {
+        return backups.entrySet().stream()
+                .filter(other -> other.getKey().cluster().equals(backup.cluster()))
+                .flatMap(other -> other.getValue().stream())
+                .filter(object -> object.role() != BackupStoreObject.ObjectType.CHECK)
+                .map(BackupStoreObject::directory)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
     List<BackupStoreObject> getObjects(Entry backup) {
         return backups.getOrDefault(backup, List.of());
     }

@@ -100,8 +100,8 @@ public final class StoreCopier {
                             + backup.findProblem().get(),
                     "copy a different backup; run `runbook backups list STORE` to list the backups");
         }
-        requireOwnLog(backup);
-        int objects = 0;
+        requireOneDirectory(backup);
+requireOwnLog(backup); int objects = 0;
         long bytes = 0;
         var ordered = backup.parseObjects().stream()
                 .sorted(Comparator.comparingInt(StoreCopier::getCopyPriority))
@@ -117,6 +117,19 @@ public final class StoreCopier {
             }
         }
         return new Result(objects, bytes, List.of());
+    }
+
+    /** A restore reads the log next to its backup, so a second directory could make it stop at the end of the staler log. */
+    private void requireOneDirectory(Backup backup) throws BackupStoreException {
+        var directories = destination.listDirectoriesOf(new BackupListing.Entry(backup.directory(), backup.name()));
+        if (!directories.isEmpty() && !directories.contains(backup.directory())) {
+            var cluster = backup.name().cluster();
+            throw BackupStoreException.forInvalidArgument(
+                    to.url() + " already has the backups of " + cluster + " in another directory",
+                    directories.first().isEmpty()
+                            ? "copy from " + BackupName.resolveInStore(from.urlWithOptions(), cluster) + " instead"
+                            : "copy to " + BackupName.resolveInStore(to.urlWithOptions(), cluster) + " instead");
+        }
     }
 
     /** A directory has one log, and a piece does not name its cluster. The clusters of the source's directory may stay together. */
