@@ -1,5 +1,6 @@
 package dev.runbook.etcd.cluster.lineage;
 
+import dev.runbook.etcd.core.identity.ClusterId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -193,16 +194,19 @@ public record CurrentCluster(List<ClusterSide> sides, Reason reason, Lineage lin
         return listObsolete().stream().anyMatch(side -> side.hosts().contains(name));
     }
 
-    /**
-     * Returns whether the records say that a log or a backup is from an obsolete history. Its member need not exist any
-     * longer.
-     */
-    public boolean isReplaced(String name, String clusterId, String memberId) {
-        var writer = ObservedMember.ofStatus(name, clusterId, memberId, List.of(), Optional.empty(), List.of(), 0);
+    /** Returns whether the records say that the log of a host is from an obsolete history. Its member need not exist any longer. */
+    public boolean isReplaced(String host, ClusterId cluster, long memberId) {
+        var writer = ObservedMember.ofStatus(
+                host, cluster.toString(), Long.toHexString(memberId), List.of(), Optional.empty(), List.of(), 0);
+        return lineage.hasDiscarded(writer) || isReplaced(cluster);
+    }
+
+    /** Returns whether the records say that a backup or a shipped log is from an obsolete history. */
+    public boolean isReplaced(ClusterId cluster) {
         boolean mayBeCurrent = sides.stream()
-                .anyMatch(side ->
-                        side.clusterId().equals(clusterId) && !listObsolete().contains(side));
-        return lineage.hasDiscarded(writer) || (lineage.isReplaced(clusterId) && !mayBeCurrent);
+                .anyMatch(side -> side.clusterId().equals(cluster.toString())
+                        && !listObsolete().contains(side));
+        return lineage.isReplaced(cluster.toString()) && !mayBeCurrent;
     }
 
     public Optional<ClusterSide> findSideOf(String name) {

@@ -22,8 +22,7 @@ public record ReplayBases(List<Backup> backups, RecoveryTarget target) {
         var earlier = newestFirst.stream()
                 .filter(backup ->
                         !target.isBefore(backup.revision(), backup.name().taken()))
-                .sorted(Comparator.comparing(
-                        backup -> members.isReplaced("", backup.clusterId().toString(), "")))
+                .sorted(Comparator.comparing(backup -> members.isReplaced(backup.clusterId())))
                 .toList();
         return new ReplayBases(earlier.isEmpty() ? List.of(newestFirst.getLast()) : earlier, target);
     }

@@ -98,16 +98,13 @@ public final class Timeline {
     }
 
     private static int findSide(ArchivedLog log, boolean isInUse, CurrentCluster members) {
-        var clusterId = log.marks().getFirst().clusterId().toString();
+        var first = log.marks().getFirst();
         var sameId = members.sides().stream()
-                .filter(side -> side.clusterId().equals(clusterId))
+                .filter(side -> ClusterId.parse(side.clusterId()).equals(first.clusterId()))
                 .toList();
         var own = members.findSideOf(log.host()).filter(side -> isInUse && sameId.contains(side));
         if ((own.isPresent() && members.isObsolete(log.host()))
-                || members.isReplaced(
-                        log.host(),
-                        clusterId,
-                        Long.toHexString(log.marks().getFirst().memberId()))) {
+                || members.isReplaced(log.host(), first.clusterId(), first.memberId())) {
             return OBSOLETE_SIDE;
         }
         return own.map(sameId::indexOf).orElse(0);

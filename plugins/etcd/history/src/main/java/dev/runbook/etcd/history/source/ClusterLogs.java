@@ -96,8 +96,8 @@ public final class ClusterLogs {
             boolean isObsolete = answer.isObsolete(host.host())
                     || answer.isReplaced(
                             host.host(),
-                            Long.toHexString(reach.get().clusterId()),
-                            Long.toHexString(reach.get().memberId()));
+                            new ClusterId(reach.get().clusterId()),
+                            reach.get().memberId());
             var label = copy.or(() -> Optional.of("obsolete").filter(_ -> isObsolete));
             var revision = host.isLeader() && label.isEmpty()
                     ? OptionalLong.of(host.memberStatus().orElseThrow().revision())
@@ -158,8 +158,7 @@ public final class ClusterLogs {
                             : Optional.empty();
             inUse.replaceAll(log -> log.withPrefix(prefix));
             copies.replaceAll(log -> log.withPrefix(prefix));
-            var copy = Optional.of("shipped")
-                    .filter(_ -> answer.isReplaced("", store.clusterId().toString(), ""));
+            var copy = Optional.of("shipped").filter(_ -> answer.isReplaced(store.clusterId()));
             (copy.isEmpty() ? inUse : copies)
                     .add(LogSource.ofCommittedEntries(store.origin(), copy, store.clusterId(), store.reader()));
         }

@@ -101,7 +101,8 @@ public final class StoreCopier {
                     "copy a different backup; run `runbook backups list STORE` to list the backups");
         }
         requireOneDirectory(backup);
-requireOwnLog(backup); int objects = 0;
+        requireOwnLog(backup);
+        int objects = 0;
         long bytes = 0;
         var ordered = backup.parseObjects().stream()
                 .sorted(Comparator.comparingInt(StoreCopier::getCopyPriority))

@@ -120,15 +120,20 @@ class LogCopierTest {
     @Test
     void refusesToCopyClusterIntoSecondDirectoryOfStore() throws Exception {
         new SampleBackups(open("prod"), directory).add(NAME);
-        var backup = new StoreSource(open("prod"), Optional.empty(), SampleBackups.NOW).readOwnCluster().backups().getFirst();
+        var backup = new StoreSource(open("prod"), Optional.empty(), SampleBackups.NOW)
+                .readOwnCluster()
+                .backups()
+                .getFirst();
         new StoreCopier(open("prod"), open("second/prod"), (_, _, _) -> {}).copy(backup);
 
         assertThatThrownBy(() -> new StoreCopier(open("prod"), open("second"), (_, _, _) -> {}).copy(backup))
-                .isInstanceOfSatisfying(BackupStoreException.class, e -> assertThat(e.hint()).endsWith("second/prod instead"));
+                .isInstanceOfSatisfying(
+                        BackupStoreException.class, e -> assertThat(e.hint()).endsWith("second/prod instead"));
         assertThat(open("second").list("prod-")).isEmpty();
     }
 
-    @Test void failsOnlyForPiecesThatNoLargerPieceReplaces() throws IOException {
+    @Test
+    void failsOnlyForPiecesThatNoLargerPieceReplaces() throws IOException {
         var pruned = add(1, 2, true);
         var large = add(1, 4, true);
         var damaged = add(5, 6, true);
