@@ -17,6 +17,7 @@ inputs:
   snapshot: {type: path, from: salvage.yml, description: 'Snapshot to restore, such as the result of an earlier salvage. By default, the members'' data is salvaged'}
   data: {type: list, default: [], description: 'Additional copies of member data, such as mounted volume snapshots, as HOST:/DIRECTORY. Each directory must contain member/'}
   survivor: {type: string, default: '', description: HOST or HOST:/DIRECTORY whose data is salvaged. Defaults to the data with the most recent log}
+  database_only: {type: bool, default: false, description: 'Salvage only the database, if no etcd can replay the write-ahead log. The writes that are only in that log are lost'}
 
 steps:
   # Without quorum, the safety snapshot may fail. That is acceptable, because the salvaged snapshot has the same data and the old

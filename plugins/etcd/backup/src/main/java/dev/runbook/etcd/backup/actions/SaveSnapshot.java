@@ -105,10 +105,7 @@ public record SaveSnapshot(
             case EtcdTool.HostBinary(var program, var path) ->
                 new EtcdTool.HostBinary(
                         ETCDCTL, path.endsWith("/" + program) ? getParentDirectory(path) + "/" + ETCDCTL : path);
-            case EtcdTool.ContainerdImageBinary(var program, var image) ->
-                new EtcdTool.ContainerdImageBinary(ETCDCTL, image);
-            case EtcdTool.DockerImageBinary(var program, var image, var client) ->
-                new EtcdTool.DockerImageBinary(ETCDCTL, image, client);
+            case EtcdTool.ImageBinary image -> image.withProgram(ETCDCTL);
         };
     }
 

@@ -27,6 +27,7 @@ import dev.runbook.etcd.cluster.datadir.RecoverySource;
 import dev.runbook.etcd.cluster.datadir.RestoreDirectoryLayout;
 import dev.runbook.etcd.cluster.facts.ClusterFactRequest;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.facts.ContainerRuntime;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
@@ -434,7 +435,7 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
         if (tool.isEmpty()) {
             return context.createPlanningFailure(
                     "no-etcdctl",
-                    "the host has neither etcdctl nor ctr to run etcdctl from the etcd image",
+                    "the host has no etcdctl, and " + ContainerRuntime.explainMissingImageTool(facts),
                     "install etcdctl on the host, or use `via: tunnel` without --no-download, in which case `to` is a"
                             + " file on the controller");
         }

@@ -1,6 +1,7 @@
 package dev.runbook.etcd.cluster.binaries;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.etcd.cluster.facts.ContainerRuntime;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.model.EtcdTool;
@@ -23,33 +24,17 @@ public final class EtcdctlLocator {
     }
 
     public static Optional<EtcdTool.EtcdBinary> find(HostFacts facts, MemberFacts member) {
-        var binary = findOnPath(facts)
-                .or(() -> SnapshotRestoreBinary.find(facts, member)
-                        .map(SnapshotRestoreBinary::tool)
-                        .flatMap(EtcdctlLocator::findEtcdctlInSameImage));
-        if (binary.isPresent() || !facts.tools().containsKey("ctr")) {
-            return binary;
-        }
-        return member.image().map(image -> new EtcdTool.ContainerdImageBinary(BINARY, image));
-    }
-
-    /** Locates etcdctl in the image of the snapshot restore tool. Returns empty if that tool is a host binary. */
-    private static Optional<EtcdTool.EtcdBinary> findEtcdctlInSameImage(EtcdTool.EtcdBinary tool) {
-        return switch (tool) {
-            case EtcdTool.HostBinary _ -> Optional.empty();
-            case EtcdTool.ContainerdImageBinary(var _, var image) ->
-                Optional.of(new EtcdTool.ContainerdImageBinary(BINARY, image));
-            case EtcdTool.DockerImageBinary(var _, var image, var client) ->
-                Optional.of(new EtcdTool.DockerImageBinary(BINARY, image, client));
-        };
+        return findOnPath(facts)
+                .or(() -> member.image()
+                        .flatMap(image -> ContainerRuntime.of(facts).findBinary(BINARY, image)));
     }
 
     /** Returns the error for a host on which {@link #find} finds no etcdctl. */
-    public static Problem createMissingEtcdctlProblem(String host, String task) {
+    public static Problem createMissingEtcdctlProblem(HostFacts host, String task) {
         return Problem.onHost(
-                host,
+                host.host(),
                 "no-etcdctl",
-                "cannot " + task + ": the host has neither etcdctl nor ctr to run etcdctl from the etcd image",
+                "cannot " + task + ": the host has no etcdctl, and " + ContainerRuntime.explainMissingImageTool(host),
                 "install etcdctl on the host (Debian package: etcd-client)");
     }
 }

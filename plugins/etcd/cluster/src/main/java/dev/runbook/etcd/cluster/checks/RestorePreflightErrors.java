@@ -1,6 +1,7 @@
 package dev.runbook.etcd.cluster.checks;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.etcd.cluster.facts.ContainerRuntime;
 import dev.runbook.etcd.cluster.facts.EtcdctlHints;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.SuggestedCommands;
@@ -36,7 +37,7 @@ public final class RestorePreflightErrors {
                 context.host(),
                 "no-restore-tool",
                 "no snapshot restore tool found: the host has no etcdutl or etcdctl that matches the member's version,"
-                        + " and no ctr, podman or docker to run the tool from the etcd image",
+                        + " and " + ContainerRuntime.explainMissingImageTool(context.facts()),
                 "upload a binary of the member's minor version from the controller with "
                         + SuggestedCommands.formatApplyCommand(context.cluster(), "install-etcdutl", "binary=FILE"));
     }

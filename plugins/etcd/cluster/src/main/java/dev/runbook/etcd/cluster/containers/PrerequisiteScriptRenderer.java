@@ -2,6 +2,7 @@ package dev.runbook.etcd.cluster.containers;
 
 import static dev.runbook.engine.transport.shell.script.ScriptArguments.normalizePath;
 
+import dev.runbook.etcd.cluster.model.ImageNames;
 import dev.runbook.etcd.cluster.model.StartupRequirement;
 import java.util.List;
 
@@ -29,7 +30,8 @@ final class PrerequisiteScriptRenderer {
                         at.user()
                                 .map(user -> user + ":" + at.component() + ".service")
                                 .orElse(""));
-            case StartupRequirement.RequiredImage image -> List.of("image", image.name(), "");
+            case StartupRequirement.RequiredImage image ->
+                List.of("image", image.name(), ImageNames.toContainerdName(image.name()));
             case StartupRequirement.RequiredUnit unit -> List.of("unit", unit.unit(), String.join("\n", unit.flags()));
             case StartupRequirement.RequiredUnitReload unit -> List.of("loaded-unit", unit.unit(), "");
             case StartupRequirement.RequiredSetting _,

@@ -77,11 +77,8 @@ public record PutAndDeleteKeys(
         removed.forEach(key -> requests.append("del " + quoteAsGoString(key) + "\n"));
         var arguments = new ArrayList<>(
                 List.of(EtcdToolScriptRenderer.runsInContainer(etcdctl) ? container : "", requests + "\n\n"));
-        var program = new ArrayList<>(EtcdToolScriptRenderer.buildEtcdctlCommand(etcdctl, container, List.of(access)));
-        if (etcdctl instanceof EtcdTool.DockerImageBinary) {
-            program.add(2, "-i");
-        }
-        arguments.addAll(program);
+        arguments.addAll(EtcdToolScriptRenderer.buildEtcdctlCommand(
+                etcdctl, container, List.of(access), /* readsInput= */ true));
 
         return EtcdctlScript.SCRIPT.call("rb_change_keys", arguments);
     }

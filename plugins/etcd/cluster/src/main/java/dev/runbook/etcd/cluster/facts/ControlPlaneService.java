@@ -85,8 +85,9 @@ public enum ControlPlaneService {
         if (findUnit(host).isPresent()) {
             return runtimeUnit.equals(DOCKER) && tools.containsKey("docker");
         }
-        boolean kubeletUsesDocker =
-                tools.containsKey("cri-dockerd") || (tools.containsKey("docker") && !tools.containsKey("crictl"));
+        boolean kubeletUsesDocker = ContainerRuntime.of(host).client() == ContainerRuntime.Client.DOCKER
+                || tools.containsKey("cri-dockerd")
+                || (tools.containsKey("docker") && !tools.containsKey("crictl"));
         return CRI_RUNTIMES.contains(runtimeUnit) || (runtimeUnit.equals(DOCKER) && kubeletUsesDocker);
     }
 }

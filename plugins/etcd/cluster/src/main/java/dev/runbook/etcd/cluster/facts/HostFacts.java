@@ -30,6 +30,7 @@ import java.util.Optional;
  *     not checked.
  * @param apiServer the host's API server with its effective flags, see {@link ApiServerFacts#of}
  * @param lineage the origin of the member's data, or empty if it was not read
+ * @param runtime the kubelet's container runtime, if it was found. See {@link ContainerRuntime#of}.
  */
 public record HostFacts(
         String host,
@@ -47,7 +48,8 @@ public record HostFacts(
         Optional<EncryptionConfigFile> encryption,
         Optional<List<PathFacts>> paths,
         Optional<ApiServerFacts> apiServer,
-        Optional<MemberLineage> lineage) {
+        Optional<MemberLineage> lineage,
+        Optional<ContainerRuntime> runtime) {
 
     public HostFacts {
         tools = Map.copyOf(tools);
@@ -89,6 +91,7 @@ public record HostFacts(
                 Optional.empty(),
                 Optional.empty(),
                 paths,
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
     }
@@ -176,7 +179,8 @@ public record HostFacts(
                 encryption,
                 paths,
                 apiServer,
-                lineage);
+                lineage,
+                runtime);
     }
 
     public List<StartupPrerequisite> listUnmetPrerequisites() {

@@ -10,7 +10,8 @@ public record StartupPrerequisite(StartupRequirement requirement, Optional<Strin
     public String suggestRepair() {
         return switch (requirement) {
             case StartupRequirement.RequiredPath _ -> "restore the required file or directory";
-            case StartupRequirement.RequiredImage image -> "run `crictl pull " + image.name() + "` on this host";
+            case StartupRequirement.RequiredImage image ->
+                "run `crictl pull " + image.name() + "` on this host (package cri-tools)";
             case StartupRequirement.RequiredUnit unit -> "unmask or correct " + unit.unit() + ", or restore its binary";
             case StartupRequirement.RequiredUnitReload _ -> "review the changed files, run `systemctl daemon-reload`";
             case StartupRequirement.RequiredSetting setting -> "correct " + setting.file();

@@ -52,9 +52,15 @@ rb_list_images() {
     fi
     if [ -n "$list" ]; then
         printf '%s\n' "$list" | while read -r image tag _; do printf '%s:%s ' "$image" "$tag"; done
-    elif rb_has_command ctr; then
-        timeout 15 ctr -n k8s.io images ls -q | while read -r image; do printf '%s ' "$image"; done
+    elif rb_can_use_ctr; then
+        rb_run_client ctr images ls -q | while read -r image; do printf '%s ' "$image"; done
     fi
+}
+
+# Prints the names under which containerd stores its images.
+rb_print_containerd_images() {
+    rb_can_use_ctr || rb_exit_not_found
+    rb_run_client ctr images ls -q
 }
 
 # Reads the kubelet's log directory, so that the query also works while the container runtime is down.
@@ -78,7 +84,7 @@ rb_list_running_containers() {
         fi
         # Fall back to ctr, because some crictl installations are broken. containerd has the same information, unless it
         # hangs.
-        { [ "$rb_code" != 124 ] && rb_has_command ctr; } || rb_refuse "the container runtime is not responding"
+        { [ "$rb_code" != 124 ] && rb_can_use_ctr; } || rb_refuse "the container runtime is not responding"
     fi
     rb_find_running_tasks || rb_refuse "the container runtime is not responding"
     printf 'ctr\000'

@@ -1,21 +1,12 @@
-# Manages the containers of the kubelet's container runtime. Uses crictl if it is installed, and containerd's ctr
-# otherwise.
+# Manages the containers of the kubelet's container runtime. Uses crictl if it is installed. Without crictl, only
+# containerd can be managed, with ctr.
 # Globals: rb_client rb_ids rb_killed rb_kubelet rb_name rb_overdue rb_running_names rb_stop_start rb_tasks
 
 rb_detect_runtime() {
-    local socket
+    rb_find_runtime
     if rb_has_command crictl; then
         rb_client=crictl
-        if [ ! -e /etc/crictl.yaml ]; then
-            # Try cri-dockerd first. Docker installs its own containerd, which the kubelet does not use in that case.
-            for socket in /run/cri-dockerd.sock /run/containerd/containerd.sock /run/crio/crio.sock; do
-                [ -S "$socket" ] || continue
-                CONTAINER_RUNTIME_ENDPOINT=unix://$socket
-                export CONTAINER_RUNTIME_ENDPOINT
-                break
-            done
-        fi
-    elif rb_has_command ctr; then
+    elif rb_can_use_ctr; then
         rb_client=ctr
     else
         return 1
@@ -33,7 +24,7 @@ rb_find_containers() {
     local name="$1" all id
     rb_ids=
     rb_detect_runtime || {
-        echo "neither crictl nor ctr is installed on this host" >&2
+        echo "crictl is not installed on this host, and no ctr can replace it" >&2
         return 1
     }
     if [ "$rb_client" = crictl ]; then
@@ -51,10 +42,7 @@ rb_find_containers() {
 # Sets rb_tasks to the IDs of the running tasks, with a space before and after each ID.
 rb_find_running_tasks() {
     local list id status
-    # ctr waits 10 s for a missing socket to appear. A distribution's own ctr may use another socket, so it still runs.
-    set --
-    [ -S "${CONTAINERD_ADDRESS:-/run/containerd/containerd.sock}" ] || set -- --connect-timeout 300ms
-    list=$(timeout 15 ctr "$@" -n k8s.io tasks ls) || return 1
+    list=$(rb_run_client ctr tasks ls) || return 1
     rb_tasks=$(printf '%s\n' "$list" | while read -r id _ status; do
         [ "$status" != RUNNING ] || printf ' %s ' "$id"
     done)
@@ -86,7 +74,7 @@ rb_stop_containers() { # kubelet grace name...
     local grace="$2"
     rb_kubelet=$1
     shift 2
-    rb_detect_runtime || rb_refuse "neither crictl nor ctr is installed on this host"
+    rb_detect_runtime || rb_refuse "crictl is not installed on this host, and no ctr can replace it"
     rb_find_all_containers "$@" || rb_refuse "the container runtime is not responding"
     rb_await_unit_state "$rb_kubelet"
     case $rb_state in
@@ -192,7 +180,7 @@ rb_terminate_containers() { # kubelet grace name timeout...
     local grace="$2" waited
     rb_kubelet=$1
     shift 2
-    rb_detect_runtime || rb_refuse "neither crictl nor ctr is installed on this host"
+    rb_detect_runtime || rb_refuse "crictl is not installed on this host, and no ctr can replace it"
     rb_read_uptime
     rb_stop_start=$rb_uptime
     rb_init_backoff

@@ -8,7 +8,7 @@ rb_check_prerequisite() {
     local kind="$1" name="$2" user="$3"
     rb_problem=
     case $kind in
-    image) rb_check_image "$name" ;;
+    image) rb_check_image "$name" "$user" ;;
     unit) rb_check_unit "$name" "$user" ;;
     loaded-unit) rb_check_unit_is_loaded "$name" ;;
     *) if [ -e "$name" ]; then rb_check_existing_path "$kind" "$name" "$user"; else rb_check_missing_path "$kind" "$name"; fi ;;
@@ -241,8 +241,8 @@ rb_check_unit_is_loaded() {
 
 # Checks whether the container runtime has an image. An unresponsive runtime is a separate problem. Its images are
 # unknown, so the image is not reported as missing.
-rb_check_image() {
-    local name="$1" output list wanted image
+rb_check_image() { # name name-in-containerd
+    local name="$1" stored="$2" output
     rb_detect_runtime || return 0
     if [ "$rb_client" = crictl ]; then
         # Use inspecti instead of listing the images by name, because containerd ignores the name and lists all images.
@@ -253,23 +253,10 @@ rb_check_image() {
             return 0
             ;;
         esac
-        rb_has_command ctr || return 0
+        rb_can_use_ctr || return 0
     fi
-    list=$(timeout 15 ctr -n k8s.io images ls -q 2>/dev/null) || return 0
-    # An image name that has both a tag and a digest is stored under the digest only.
-    wanted=${name%@*}
-    case $name in
-    *@*)
-        case ${wanted##*/} in *:*) wanted=${wanted%:*} ;; esac
-        wanted=$wanted@${name#*@}
-        ;;
-    esac
-    for image in $list; do
-        case $image in
-        "$name" | "$wanted" | "docker.io/$name" | "docker.io/library/$name") return 0 ;;
-        esac
-    done
-    rb_problem="the image is not present in the container runtime"
+    output=$(rb_print_image_presence ctr "$stored" 2>/dev/null) || return 0
+    [ "$output" != no ] || rb_problem="the image is not present in the container runtime"
 }
 
 rb_print_prerequisite_problem() { # kind name user

@@ -13,18 +13,6 @@ rb_reset_etcdctl_environment() {
     export ETCDCTL_API
 }
 
-# Removes a container that runbook started and that a killed client may have left behind.
-rb_remove_container() { # id
-    local client
-    [ -n "$1" ] || return 0
-    for client in podman docker; do
-        ! rb_has_command "$client" || timeout 10 "$client" rm -f "$1" >/dev/null 2>&1 || :
-    done
-    rb_has_command ctr || return 0
-    timeout 10 ctr -n k8s.io tasks rm -f "$1" >/dev/null 2>&1 || :
-    timeout 10 ctr -n k8s.io containers rm "$1" >/dev/null 2>&1 || :
-}
-
 # Succeeds if an attempt with the current action number is still running or has succeeded. In that case, the action
 # continues with the partial result of that attempt.
 rb_can_resume_tool() {

@@ -9,6 +9,7 @@ import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.engine.runtime.facts.CachingHostQueryClient;
 import dev.runbook.engine.transport.SudoLogException;
 import dev.runbook.etcd.cluster.datadir.DefragTempFileCheck;
+import dev.runbook.etcd.cluster.facts.ContainerRuntime;
 import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.doctor.evidence.ComponentState;
@@ -269,6 +270,11 @@ record HostChecks(ClusterView cluster, ShellCommandBuilder commands, HostFacts h
     }
 
     private Cause describeRuntimeFailure(HostEvidence.RuntimeFailure failure) {
+        for (var problem : host.problems()) {
+            if (problem.code().equals(ContainerRuntime.NO_CRICTL)) {
+                return Cause.fromProblem(CauseKind.RUNTIME_DOWN, problem);
+            }
+        }
         var summary = "the container runtime is not responding";
         if (failure.unit().isEmpty()) {
             var advice = "Start the container runtime. No systemd unit of containerd, CRI-O or cri-dockerd was found.";

@@ -6,6 +6,7 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.etcd.cluster.availability.MemberWithOutdatedVersion;
 import dev.runbook.etcd.cluster.binaries.EtcdServerBinary;
 import dev.runbook.etcd.cluster.components.ApiServerAddress;
+import dev.runbook.etcd.cluster.facts.ContainerRuntime;
 import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
@@ -373,8 +374,10 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
     /** Returns the command that stops the member's container, which the kubelet then replaces. */
     private List<String> buildStopContainerCommand() {
         var id = ControlPlaneComponent.findContainer(host, ETCD).orElseThrow().id();
-        return host.tools().containsKey("crictl")
-                ? List.of("crictl", "stop", "--timeout", "10", id)
-                : List.of("ctr", "-n", "k8s.io", "tasks", "kill", "-s", "SIGKILL", id);
+        boolean usesCrictl = host.tools().containsKey("crictl");
+        var command = new ArrayList<>(ContainerRuntime.of(host).buildManagementCommand(usesCrictl));
+        command.addAll(
+                usesCrictl ? List.of("stop", "--timeout", "10", id) : List.of("tasks", "kill", "-s", "SIGKILL", id));
+        return command;
     }
 }

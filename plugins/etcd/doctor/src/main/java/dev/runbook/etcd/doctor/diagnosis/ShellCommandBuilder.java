@@ -6,6 +6,7 @@ import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.model.SuggestedCommand.Invocation;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig;
 import dev.runbook.engine.formats.ssh.SshArguments;
+import dev.runbook.etcd.cluster.facts.ContainerRuntime;
 import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.doctor.evidence.ComponentState;
@@ -208,11 +209,16 @@ public record ShellCommandBuilder(
         var words = new ArrayList<String>();
         ControlPlaneComponent.findContainer(host, ControlPlaneComponent.ETCD)
                 .filter(_ -> !host.tools().containsKey("etcdctl"))
-                .ifPresent(container -> words.addAll(
-                        host.tools().containsKey("ctr")
-                                ? List.of(
-                                        "ctr", "-n", "k8s.io", "tasks", "exec", "--exec-id", "etcdctl", container.id())
-                                : List.of("crictl", "exec", container.id())));
+                .ifPresent(container -> {
+                    var runtime = ContainerRuntime.of(host);
+                    boolean usesCtr = runtime.client() == ContainerRuntime.Client.CTR
+                            && runtime.obstacle().isEmpty();
+                    words.addAll(runtime.buildManagementCommand(!usesCtr));
+                    words.addAll(
+                            usesCtr
+                                    ? List.of("tasks", "exec", "--exec-id", "etcdctl", container.id())
+                                    : List.of("exec", container.id()));
+                });
         var access = host.member().orElseThrow().access();
         words.addAll(List.of("etcdctl", "--endpoints=" + access.url()));
         access.tls().ifPresent(tls -> {

@@ -19,6 +19,7 @@ import dev.runbook.etcd.cluster.configcheck.HostConfiguration;
 import dev.runbook.etcd.cluster.containers.ContainerLogQuery;
 import dev.runbook.etcd.cluster.containers.RunningContainersQuery;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.facts.ContainerRuntime;
 import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.model.KubeadmFiles;
@@ -48,9 +49,6 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
 
     /** The directory in which the kubelet, the container runtime and runbook keep their state. */
     private static final String STATE_DIRECTORY = "/var/lib";
-
-    private static final List<String> RUNTIME_UNITS =
-            List.of("crio.service", "cri-docker.service", "containerd.service");
 
     /** The default directory of manifests, and those to which operators usually move a manifest to stop its pod. */
     private static final List<String> PARKING_DIRECTORIES =
@@ -182,11 +180,17 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
         if (!ComponentState.hasStaticPods(host) || !host.containers().isEmpty()) {
             return Optional.empty();
         }
+        for (var problem : host.problems()) {
+            if (problem.code().equals(ContainerRuntime.NO_CRICTL)) {
+                return Optional.of(
+                        new HostEvidence.RuntimeFailure(problem.summary(), Optional.empty(), ComponentLog.EMPTY));
+            }
+        }
         var failure = queryHost(new RunningContainersQuery(), HostQueryResult.QueryFailure.class);
         if (failure.isEmpty()) {
             return Optional.empty();
         }
-        for (var unit : RUNTIME_UNITS) {
+        for (var unit : ContainerRuntime.of(host).client().listUnits().reversed()) {
             var query = new HostQuery.SystemdUnitPropertiesQuery(unit, List.of("LoadState", "ActiveState", "SubState"));
             var facts = queryHost(query, HostQueryResult.PropertyMap.class)
                     .filter(properties ->

@@ -107,7 +107,7 @@ public final class AddMemberStep extends ControlPlaneStep<AddMemberStep.Paramete
             var problems = checkMemberCanJoin(parameters, context, member.get(), cluster);
             var etcdctl = EtcdctlLocator.find(context.facts(), member.get());
             if (etcdctl.isEmpty()) {
-                problems.add(EtcdctlLocator.createMissingEtcdctlProblem(context.host(), "change the member list"));
+                problems.add(EtcdctlLocator.createMissingEtcdctlProblem(context.facts(), "change the member list"));
             }
             return problems.isEmpty()
                     ? buildPlan(parameters, context, member.get(), cluster, etcdctl.orElseThrow())

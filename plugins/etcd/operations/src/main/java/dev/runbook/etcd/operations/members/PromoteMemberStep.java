@@ -41,7 +41,7 @@ public final class PromoteMemberStep extends ControlPlaneStep<PromoteMemberStep.
         var etcdctl = EtcdctlLocator.find(context.facts(), member.get());
         if (etcdctl.isEmpty()) {
             return StepPlan.PlanningFailure.createFailure(
-                    EtcdctlLocator.createMissingEtcdctlProblem(context.host(), "change the member list"));
+                    EtcdctlLocator.createMissingEtcdctlProblem(context.facts(), "change the member list"));
         }
         return LiveEtcdCluster.planStepIgnoringMemberOnHost(
                 context,

@@ -180,7 +180,7 @@ public final class RemoveMemberStep extends ControlPlaneStep<RemoveMemberStep.Pa
             if (chosen.isEmpty()) {
                 return createPlanningFailure(
                         "no-etcdctl",
-                        "no host with a healthy member has etcdctl, or ctr to run etcdctl from the etcd image",
+                        "no host with a healthy member has etcdctl, or can run etcdctl from the etcd image",
                         "install etcdctl on a host with a healthy member (Debian package: etcd-client)");
             }
             if (!context.host().equals(chosen.get())) {

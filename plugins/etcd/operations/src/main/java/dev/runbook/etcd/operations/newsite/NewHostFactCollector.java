@@ -265,7 +265,7 @@ final class NewHostFactCollector {
                             "missing-prerequisite",
                             need.component() + " needs " + need.describe() + ", but " + reason,
                             need instanceof StartupRequirement.RequiredImage lacking
-                                    ? "run `crictl pull " + lacking.name() + "` on this host"
+                                    ? "run `crictl pull " + lacking.name() + "` on this host (package cri-tools)"
                                     : "set up the missing prerequisite on this host in the same way as on "
                                             + template.host()));
         }
@@ -373,7 +373,8 @@ final class NewHostFactCollector {
                 template.findEncryptionConfig(),
                 facts.paths(),
                 Optional.empty(),
-                facts.lineage());
+                facts.lineage(),
+                facts.runtime());
     }
 
     private String rewriteManifestWithNewHostAddress(

@@ -53,7 +53,7 @@ public final class UpdateKubernetesObjectsStep extends ControlPlaneStep<UpdateKu
         var etcdctl = EtcdctlLocator.find(context.facts(), member);
         if (etcdctl.isEmpty()) {
             return StepPlan.PlanningFailure.createFailure(
-                    EtcdctlLocator.createMissingEtcdctlProblem(context.host(), "update Kubernetes objects"));
+                    EtcdctlLocator.createMissingEtcdctlProblem(context.facts(), "update Kubernetes objects"));
         }
         var notes = Stream.concat(
                         site.written().keySet().stream().map(key -> "changes " + key),

@@ -25,8 +25,13 @@ record CandidateDataDirectory(
     }
 
     String formatOffer() {
-        return "For " + (isPartial ? "the readable part of " : "") + name() + ", up to index "
-                + Math.max(data.index(), data.applied()) + ", run " + formatChoice(name());
+        return "For " + (isPartial ? "the readable part of " : "") + name() + ", up to index " + lastIndex() + ", run "
+                + formatChoice(name());
+    }
+
+    /** Returns the index of the last Raft entry in the log or in the database. */
+    long lastIndex() {
+        return Math.max(data.index(), data.applied());
     }
 
     /** Returns the index of the last Raft entry that a snapshot of this member's data would contain. */

@@ -67,7 +67,9 @@ record RankedDataDirectories(
                                 usable,
                                 ownData,
                                 onDisk instanceof MemberDataOnDisk.UnreadData,
-                                parameters.databaseOnly() || usable.index() == 0
+                                // etcd does not start on a database that is ahead of its log, as after a power
+                                // failure (etcd 22655). Such a database has every entry.
+                                parameters.databaseOnly() || usable.index() == 0 || usable.applied() > usable.index()
                                         ? Optional.empty()
                                         : EtcdServerBinary.find(facts)));
                     }

@@ -20,6 +20,7 @@ import dev.runbook.etcd.cluster.binaries.EtcdServerBinary;
 import dev.runbook.etcd.cluster.binaries.SnapshotRestoreBinary;
 import dev.runbook.etcd.cluster.checks.RestorePreflightErrors;
 import dev.runbook.etcd.cluster.facts.ClusterFactRequest;
+import dev.runbook.etcd.cluster.facts.ContainerRuntime;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.model.EtcdTool;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
@@ -148,8 +149,9 @@ public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
                     context.cluster().members().isEmpty()
                             ? Problem.onCommandLine(
                                     "no-restore-tool",
-                                    "no host can replay the log. That needs etcd's binaries, or containerd with the etcd image"
-                                            + " that the backup's manifests name",
+                                    "no host can replay the log. That needs etcd's binaries, or the etcd image that the backup's manifests name. On "
+                                            + context.host() + ", "
+                                            + ContainerRuntime.explainMissingImageTool(context.facts()),
                                     "pass the store instead of one backup, so that the newest host files of a kubeadm cluster are used, or install etcd and its client binaries on a host")
                             : RestorePreflightErrors.createMissingToolProblem(context));
         }

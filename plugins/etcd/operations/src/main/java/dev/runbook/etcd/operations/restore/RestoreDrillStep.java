@@ -22,6 +22,7 @@ import dev.runbook.etcd.cluster.binaries.EtcdServerBinary;
 import dev.runbook.etcd.cluster.binaries.EtcdctlLocator;
 import dev.runbook.etcd.cluster.binaries.SnapshotRestoreBinary;
 import dev.runbook.etcd.cluster.checks.RestorePreflightErrors;
+import dev.runbook.etcd.cluster.facts.ContainerRuntime;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
@@ -405,8 +406,8 @@ public final class RestoreDrillStep extends ControlPlaneStep<RestoreDrillStep.Pa
                             .orElse("the etcd member is not responding");
                 }
                 return EtcdServerBinary.detectVersion(host)
-                        .map(version -> "the host has neither etcd " + version
-                                + " with its client tools nor ctr with the etcd image")
+                        .map(version -> "the host lacks etcd " + version + " or its client tools, and "
+                                + ContainerRuntime.explainMissingImageTool(host))
                         .orElse("etcd is not installed on the host");
             }
         }

@@ -4,6 +4,7 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.etcd.cluster.datadir.DataDiskChecks;
 import dev.runbook.etcd.cluster.datadir.RecoverySource;
+import dev.runbook.etcd.cluster.facts.ContainerRuntime;
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.SuggestedCommands;
@@ -148,14 +149,13 @@ record SalvageChecks(Parameters parameters, ControlPlaneContext context, RankedD
                                         NEWER,
                                         summary,
                                         "to replay that log on the database of " + best.name() + ", run "
-                                                + formatRestoreOfDatabase(best, "until=latest")
+                                                + formatReplayOnDatabase(best)
                                                 + accept)));
     }
 
     /** Describes a log that is ahead of the selected data, although the database next to that log is lost. */
     private Optional<String> findLongerLog(CandidateDataDirectory best) {
-        var end =
-                new DataFingerprint.LogPosition(best.data().term(), best.data().index());
+        var end = new DataFingerprint.LogPosition(best.data().term(), best.lastIndex());
         for (var host : context.stepHosts()) {
             for (var data : context.cluster().of(host).surviving().orElse(List.of())) {
                 if (data instanceof MemberDataOnDisk.UnrecoverableData(var directory, var _, var log)
@@ -172,23 +172,25 @@ record SalvageChecks(Parameters parameters, ControlPlaneContext context, RankedD
 
     private Optional<Problem> checkReplayIsPossible(CandidateDataDirectory best) {
         var content = best.data().fingerprint();
-        if (best.etcd().isPresent() || parameters.databaseOnly() || content.highestRevision() == content.revision()) {
+        if (best.etcd().isPresent()
+                || parameters.databaseOnly()
+                || best.data().applied() >= best.data().index()
+                || content.highestRevision() == content.revision()) {
             return Optional.empty();
         }
         return Optional.of(Problem.onCommandLine(
                 "log-not-applied",
                 best.host()
                         + " has no etcd binary that could replay the write-ahead log, so the writes after revision "
-                        + content.revision() + " would be lost",
+                        + content.revision() + " would be lost. On that host, "
+                        + ContainerRuntime.explainMissingImageTool(
+                                context.cluster().of(best.host())),
                 "copy an etcd binary of the cluster's version into the PATH of that host, and repeat the command. Do"
                         + " not install a package that starts a service. To accept the loss, run "
-                        + (parameters.copiesOnly()
-                                ? SuggestedCommand.repeatWith("database_only=true")
-                                        .inBackticks()
-                                : formatRestoreOfDatabase(best))));
+                        + SuggestedCommand.repeatWith("database_only=true").inBackticks()));
     }
 
-    private String formatRestoreOfDatabase(CandidateDataDirectory source, String... options) {
+    private String formatReplayOnDatabase(CandidateDataDirectory source) {
         var file = "salvaged-" + context.run().id() + ".db";
         var cluster = context.cluster();
         var inputs = new ArrayList<>(List.of("to=" + file, "database_only=true"));
@@ -196,7 +198,7 @@ record SalvageChecks(Parameters parameters, ControlPlaneContext context, RankedD
         return "`" + SuggestedCommands.buildApplyCommand(cluster, "salvage", inputs) + " && "
                 + SuggestedCommands.buildApplyCommand(
                                 cluster, "restore", List.of("snapshot=" + file, "allow=no-safety-snapshot"))
-                        .withInputs(options)
+                        .withInputs("until=latest")
                 + "`";
     }
 

@@ -89,7 +89,7 @@ final class SalvagePlanner {
         if (!isSourceHost) {
             return warnings;
         }
-        if (best.etcd().isEmpty()) {
+        if (best.etcd().isEmpty() && best.data().index() > best.data().applied()) {
             warnings.add(createWalNotAppliedWarning());
         }
         survivors
@@ -274,9 +274,7 @@ final class SalvagePlanner {
             return Optional.of("the API servers encrypt objects");
         }
         // The member would skip an entry that is appended to such a log.
-        if (best.isPartial()
-                || best.data().damaged()
-                || best.data().applied() > best.data().index()) {
+        if (best.isPartial() || best.data().damaged()) {
             return Optional.of("the write-ahead log is incomplete");
         }
         return EtcdctlLocator.find(context.facts()).isEmpty()
@@ -371,7 +369,7 @@ final class SalvagePlanner {
                                         "raft entry, which exists only in the write-ahead log, is lost",
                                         "raft entries, which exist only in the write-ahead log, are lost"),
                         "to preserve the entries in the write-ahead log, omit `database_only`. The host then needs"
-                                + " an etcd binary of the cluster's version in its PATH, or ctr and the etcd image."
+                                + " an etcd binary of the cluster's version in its PATH, or a client that runs the etcd image."
                                 + " Do not install an etcd package that starts a service automatically, because the"
                                 + " service would modify the remaining data")
                 .asWarning();
@@ -412,7 +410,7 @@ final class SalvagePlanner {
         long last = survivors.ranked().stream()
                 .filter(other -> other.data().term()
                         == survivors.ranked().getFirst().data().term())
-                .mapToLong(other -> other.data().index())
+                .mapToLong(CandidateDataDirectory::lastIndex)
                 .max()
                 .orElseThrow();
         long fewer = last - survivor.lastRecoverableIndex();

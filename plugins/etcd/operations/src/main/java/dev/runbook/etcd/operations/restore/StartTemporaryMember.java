@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -133,13 +134,19 @@ public record StartTemporaryMember(
      * the directory as its only mount and as its working directory.
      */
     static List<String> buildIsolatedCommandPrefix(EtcdTool tool, String container, String directory) {
-        var command = new ArrayList<>(EtcdToolScriptRenderer.buildCommandPrefix(
-                tool, container, new LinkedHashSet<>(List.of(directory)), false));
-        if (EtcdToolScriptRenderer.runsInContainer(tool)) {
-            var option = command.getFirst().equals("ctr") ? "--cwd" : "--workdir";
-            command.addAll(command.indexOf("run") + 1, List.of(option, directory));
-        }
-        return command;
+        return buildIsolatedCommandPrefix(tool, container, directory, List.of(), Map.of());
+    }
+
+    static List<String> buildIsolatedCommandPrefix(
+            EtcdTool tool,
+            String container,
+            String directory,
+            List<String> variables,
+            Map<String, String> readOnlyMounts) {
+        var options = new EtcdToolScriptRenderer.ContainerOptions(
+                false, false, Optional.of(directory), variables, readOnlyMounts);
+        return EtcdToolScriptRenderer.buildCommandPrefix(
+                tool, container, new LinkedHashSet<>(List.of(directory)), options);
     }
 
     @Override

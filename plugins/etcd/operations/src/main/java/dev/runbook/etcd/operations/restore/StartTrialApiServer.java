@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * Starts an API server on the first temporary member. The server has a network namespace of its own, and stops like the
@@ -52,19 +51,14 @@ public record StartTrialApiServer(
     @Override
     public ShellCall execution(ActionId id) {
         boolean inContainer = EtcdToolScriptRenderer.runsInContainer(binary);
-        var command = StartTemporaryMember.buildIsolatedCommandPrefix(
-                new EtcdTool.ResourceLimitedBinary(binary, memory), scratch.name() + "-apiserver", directory());
         // Without this variable, Go lets garbage accumulate until the kernel kills the process.
         var softLimit = "GOMEMLIMIT=" + memory / 4 * 3;
-        if (inContainer) {
-            var options = new ArrayList<>(List.of("--env", softLimit));
-            new TreeMap<>(mounts)
-                    .forEach((target, source) ->
-                            options.addAll(EtcdToolScriptRenderer.buildReadOnlyMount(binary, source, target)));
-            command.addAll(command.indexOf("run") + 1, options);
-        } else {
-            command.addAll(0, List.of("env", softLimit));
-        }
+        var command = StartTemporaryMember.buildIsolatedCommandPrefix(
+                new EtcdTool.ResourceLimitedBinary(binary, memory),
+                scratch.name() + "-apiserver",
+                directory(),
+                List.of(softLimit),
+                mounts);
         var arguments = new ArrayList<>(List.of(
                 directory(), Long.toString(memory), formatSeconds(lifetime), inContainer ? "container" : "required"));
         arguments.addAll(command);

@@ -14,6 +14,7 @@ import dev.runbook.etcd.cluster.binaries.SnapshotRestoreBinary;
 import dev.runbook.etcd.cluster.checks.PreflightStep;
 import dev.runbook.etcd.cluster.components.ApiServerAddress;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
+import dev.runbook.etcd.cluster.facts.ContainerRuntime;
 import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
@@ -238,8 +239,8 @@ final class TrialPlanner {
             var program = container.path("command").path(0).asString("");
             return Optional.of(container.path("image").asString(""))
                     .filter(image -> !image.isEmpty())
-                    .flatMap(image -> SnapshotRestoreBinary.findInImage(
-                            host, program.endsWith("/" + API_SERVER) ? program : API_SERVER, image));
+                    .flatMap(image -> ContainerRuntime.of(host)
+                            .findBinary(program.endsWith("/" + API_SERVER) ? program : API_SERVER, image));
         }
         for (var prerequisite : host.start().orElse(List.of())) {
             if (prerequisite.requirement() instanceof StartupRequirement.RequiredPath file

@@ -5,7 +5,6 @@ import static dev.runbook.etcd.cluster.facts.ControlPlaneComponent.ETCD;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.Probe;
-import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.Problem;
@@ -22,7 +21,6 @@ import dev.runbook.etcd.cluster.availability.MemberOperationPlanner;
 import dev.runbook.etcd.cluster.availability.MemberWithOutdatedVersion;
 import dev.runbook.etcd.cluster.binaries.EtcdServerBinary;
 import dev.runbook.etcd.cluster.binaries.TargetEtcdVersion;
-import dev.runbook.etcd.cluster.containers.StartupRequirementsProbe;
 import dev.runbook.etcd.cluster.facts.ClusterFactRequest;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberConfigSource;
@@ -48,9 +46,6 @@ import java.util.stream.Stream;
 
 /** Pulls or uploads another etcd version to a host, and checks that the host's member can switch to it. */
 public final class StageEtcdVersionStep extends ControlPlaneStep<StageEtcdVersionStep.Parameters> {
-    /** Pulls an image only if the host does not have it, because the registry may be unreachable. */
-    private static final String PULL_SCRIPT =
-            "crictl --timeout 20s inspecti \"$0\" >/dev/null 2>&1 || crictl pull \"$0\"";
 
     public enum VersionChangeType {
         UPGRADE,
@@ -123,7 +118,7 @@ public final class StageEtcdVersionStep extends ControlPlaneStep<StageEtcdVersio
 
     @Override
     public List<FactRequest> listFactRequests(Parameters parameters, HostFacts host) {
-        var requests = new ArrayList<FactRequest>();
+        var requests = new ArrayList<>(ImagePulls.listFactRequests(host));
         findOldBinariesDirectory(parameters, host)
                 .map(DirectoryListingRequest::new)
                 .ifPresent(requests::add);
@@ -182,7 +177,11 @@ public final class StageEtcdVersionStep extends ControlPlaneStep<StageEtcdVersio
         switch (member.source()) {
             case MemberConfigSource.StaticPodSource _ -> {
                 var image = next.resolveImage(member.image().orElse(""));
-                pullImages(context, actions, List.of(new StartupRequirement.RequiredImage(ETCD, image, false)));
+                var refusal = ImagePulls.addPulls(
+                        context, actions, List.of(new StartupRequirement.RequiredImage(ETCD, image, false)));
+                if (refusal.isPresent()) {
+                    return StepPlan.PlanningFailure.createFailure(refusal.get());
+                }
             }
             case MemberConfigSource.SystemdUnitSource _ -> {
                 var staged = stageBinaries(parameters, context, actions);
@@ -251,22 +250,6 @@ public final class StageEtcdVersionStep extends ControlPlaneStep<StageEtcdVersio
                 .flatMap(path -> context.cluster().findDirectory(context.host(), path))
                 .filter(retained -> retained.names().contains(binary + ".before"))
                 .map(retained -> new FileAction.MovePath(retained.path() + "/" + binary + ".before", to));
-    }
-
-    /** Pulls the container images that the pods need to start, and then checks all startup prerequisites. */
-    static void pullImages(ControlPlaneContext context, ActionListBuilder actions, List<StartupRequirement> needs) {
-        for (var need : needs) {
-            if (need instanceof StartupRequirement.RequiredImage image
-                    && context.facts().tools().containsKey("crictl")) {
-                actions.add(new RunCommandAction(
-                        List.of("sh", "-c", PULL_SCRIPT, image.name()),
-                        Optional.empty(),
-                        context.timeoutOrDefault(Duration.ofMinutes(10)),
-                        new RunCommandAction.CommandSideEffect.NoSideEffect(),
-                        Optional.of("pull image " + image.name() + " if it is missing")));
-            }
-        }
-        actions.addWaitForProbe(new StartupRequirementsProbe(needs), Duration.ofSeconds(10));
     }
 
     /**

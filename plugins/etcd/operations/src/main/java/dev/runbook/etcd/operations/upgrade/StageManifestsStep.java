@@ -3,7 +3,6 @@ package dev.runbook.etcd.operations.upgrade;
 import static dev.runbook.etcd.cluster.facts.ControlPlaneComponent.API_SERVER;
 import static dev.runbook.etcd.cluster.facts.ControlPlaneComponent.ETCD;
 
-import dev.runbook.api.action.Action;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SuggestedCommand;
@@ -119,6 +118,7 @@ public final class StageManifestsStep extends ControlPlaneStep<StageManifestsSte
                 .ifPresent(requests::add);
         if (!parameters.from().equals(CURRENT)) {
             requests.add(new KubeletVersionsRequest());
+            requests.addAll(ImagePulls.listFactRequests(host));
         }
         return requests;
     }
@@ -266,9 +266,14 @@ public final class StageManifestsStep extends ControlPlaneStep<StageManifestsSte
                 return createNoOpPlan("the current manifests already match the manifests in " + source);
             }
             try {
+                var actions = new ActionListBuilder(context.predictedHostState());
+                var refusal = ImagePulls.addPulls(context, actions, stageManifests(other, actions));
+                if (refusal.isPresent()) {
+                    return StepPlan.PlanningFailure.createFailure(refusal.get());
+                }
                 var etcd = other.get(ETCD);
                 return StepPlan.PlannedActions.builder()
-                        .actions(buildActions(other))
+                        .actions(actions.toList())
                         .outputs(etcd == null ? UNCHANGED_ETCD_OUTPUTS : buildEtcdVersionOutputs(etcd))
                         .notes(List.of("manifests from " + source + ": " + String.join(", ", other.keySet())))
                         .warnings(Stream.concat(sourceWarning.stream(), collectWarnings(other).stream())
@@ -282,8 +287,9 @@ public final class StageManifestsStep extends ControlPlaneStep<StageManifestsSte
             }
         }
 
-        private List<Action> buildActions(Map<String, String> manifests) throws MemberConfigException {
-            var actions = new ActionListBuilder(context.predictedHostState());
+        /** Adds the actions that stage the manifests, and returns what their pods need in order to start. */
+        private List<StartupRequirement> stageManifests(Map<String, String> manifests, ActionListBuilder actions)
+                throws MemberConfigException {
             var needs = new PrerequisiteCollector();
             var mover = new StaticPodManifestMover(context, directory, Duration.ZERO);
             for (var each : manifests.entrySet()) {
@@ -299,8 +305,7 @@ public final class StageManifestsStep extends ControlPlaneStep<StageManifestsSte
                 actions.ensureDirectory(RunDirectories.getParentPath(staged));
                 actions.createFile(staged, each.getValue(), PathAttributes.PRIVATE_FILE);
             }
-            StageEtcdVersionStep.pullImages(context, actions, needs.requirements());
-            return actions.toList();
+            return needs.requirements();
         }
 
         /**

@@ -179,7 +179,7 @@ rb_start_temporary_member() { # directory name memory-bytes seconds isolation et
     if [ -n "$rb_pids" ]; then rb_exit_already_done; fi
     # Record whether a container is started. If not, the cleanup does not query the runtime, because a runtime that is
     # installed but not running is slow to fail.
-    case "$1 $etcdctl" in "ctr "* | *" k8s.io "*) : >"$temporary_directory/containers" ;; esac
+    case "$isolation $etcdctl" in "container "* | *" run "*) : >"$temporary_directory/containers" ;; esac
     [ -z "$etcdctl" ] || printf 'exec %s "$@"\n' "$etcdctl" >"$temporary_directory/etcdctl"
     if [ "$isolation" != container ]; then
         if output=$(unshare --net true 2>&1); then
@@ -292,7 +292,7 @@ rb_save_temporary_member() {
 }
 
 rb_remove_temporary_directory() {
-    local directory="$1" deadline id
+    local directory="$1" deadline
     rb_require_temporary_directory "$directory"
     rb_exists "$directory" || rb_exit_already_done
     rb_owns_temporary_directory "$directory" || rb_refuse "$directory was not created by run $rb_run_id, so it was not deleted"
@@ -311,11 +311,7 @@ rb_remove_temporary_directory() {
     done
     # A killed API server loses its arguments before it has released its memory. The unit may already be gone.
     [ ! -d "$directory/apiserver" ] || timeout 20 systemctl stop -- "${directory##*/}-apiserver" 2>/dev/null || :
-    if [ -e "$directory/containers" ]; then
-        for id in $(timeout 15 ctr -n k8s.io containers ls -q 2>/dev/null); do
-            case $id in "${directory##*/}"-*) rb_remove_container "$id" ;; esac
-        done
-    fi
+    [ ! -e "$directory/containers" ] || rb_remove_containers_with_prefix "${directory##*/}-"
     rb_require_parent "$directory"
     rm -rf --one-file-system -- "$rb_leaf"
     sync .

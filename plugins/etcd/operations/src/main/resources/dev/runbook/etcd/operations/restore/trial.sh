@@ -78,7 +78,7 @@ rb_start_trial_api_server() { # directory memory-bytes seconds isolation command
     printf '%s\n' "$token,runbook-trial,runbook-trial,system:masters" >"$directory/apiserver/tokens"
     printf '%s\n' "header = \"Authorization: Bearer $token\"" >"$directory/apiserver/curlrc"
     if [ "$isolation" = container ]; then
-        [ "$1" != ctr ] || : >"$directory/containers"
+        : >"$directory/containers"
     else
         # shellcheck disable=SC2016 # the inner shell expands its own parameters
         set -- unshare --net sh -c 'ip link set lo up && exec "$@"' sh "$@"

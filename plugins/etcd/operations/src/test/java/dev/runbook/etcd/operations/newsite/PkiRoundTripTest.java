@@ -257,6 +257,7 @@ class PkiRoundTripTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
         var facts = new ClusterFacts(new LinkedHashMap<>(Map.of("cp1", lost)), Map.of());
         var plan = new SamplePlans(Files.createDirectories(temporary.resolve("plans")), facts)

@@ -345,4 +345,29 @@ class SalvageTest {
                         "etcd3 was not tried");
         assertThat(planFallback(facts, "survivor: etcd2").survivors()).isEmpty();
     }
+
+    @Test
+    void copiesDatabaseThatIsAheadOfItsLogWithoutStartingEtcd() throws IOException {
+        var ahead = FactEdits.copy(BEHIND, Map.of("applied", 95L, "revision", Optional.of(85L)));
+        var longerLog = FactEdits.copy(BEHIND, Map.of("index", 92L));
+        var facts = factsWithoutQuorum(Map.of("etcd1", longerLog, "etcd2", ahead));
+
+        var plan = SamplePlans.requirePlan(planSalvage(facts, ""));
+
+        assertThat(plan.steps().getFirst().actionsOn("etcd2"))
+                .hasAtLeastOneElementOfType(CopyDatabase.class)
+                .doesNotHaveAnyElementsOfTypes(StartTemporaryMember.class);
+        assertThat(plan.warnings()).isEmpty();
+    }
+
+    @Test
+    void dropsLogThatNoServerCanReplayOnlyOnRequest() throws IOException {
+        var facts =
+                FactEdits.editAllHosts(factsWithoutQuorum(Map.of("etcd1", AHEAD)), FactEdits.withUnreachableMember());
+        var bare = facts.withHost(FactEdits.copy(facts.of("etcd1"), Map.of("tools", Map.of(), "units", Map.of())));
+
+        assertThat(planSalvage(bare, "").toString())
+                .contains("log-not-applied", "ctr is not installed", "database_only=true");
+        assertThat(selectedHost(bare, "database_only: true")).isEqualTo("etcd1");
+    }
 }

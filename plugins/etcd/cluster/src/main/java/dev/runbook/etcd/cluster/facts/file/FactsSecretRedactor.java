@@ -69,7 +69,8 @@ final class FactsSecretRedactor {
                 host.apiServer()
                         .map(found ->
                                 new ApiServerFacts(found.starter(), maskFlags(found.flags()), found.hostAddresses())),
-                host.lineage());
+                host.lineage(),
+                host.runtime());
     }
 
     private static ManifestDirectory maskSecrets(ManifestDirectory directory) {

@@ -73,7 +73,6 @@ public final class HostFactCollector {
             "dd",
             "mv",
             "systemctl",
-            "ctr",
             "crictl",
             "cri-dockerd",
             "docker",
@@ -132,6 +131,12 @@ public final class HostFactCollector {
         }
         var certificates = new CertificateFactCollector(host, problems).collect(manifests.isPresent(), member);
         problems.addAll(host.listProblems(HostFactCollector::buildHint));
+        var tools = collectAvailableBinaries();
+        var runtimes = new ContainerRuntimeCollector(host, tools);
+        var runtime = runtimes.collect(member);
+        if (manifests.filter(found -> !found.manifests().isEmpty()).isPresent()) {
+            runtime.flatMap(runtimes::checkCrictl).ifPresent(problems::add);
+        }
         var lineage = readLineage(problems);
         var needs = new ArrayList<>(start.needs());
         needs.addAll(StartupFactCollector.checkOnHost(host.node(), listRunningUnitsThatAreNotLoaded()));
@@ -139,7 +144,7 @@ public final class HostFactCollector {
                 host.node().name(),
                 login.identity(),
                 login.clockSkew(),
-                collectAvailableBinaries(),
+                tools,
                 manifests,
                 units,
                 host.getResult(new RunningContainersQuery(), HostQueryResult.ContainerList.class)
@@ -153,7 +158,8 @@ public final class HostFactCollector {
                 start.encryption(),
                 Optional.of(host.collectPathFacts()),
                 start.apiServer(),
-                Optional.of(lineage));
+                Optional.of(lineage),
+                runtime);
     }
 
     private MemberLineage readLineage(List<Problem> problems) {
@@ -191,13 +197,14 @@ public final class HostFactCollector {
     private static List<HostQuery> buildInitialQueries() {
         var queries = new ArrayList<HostQuery>();
         PLAIN_TOOLS.forEach(tool -> queries.add(new HostQuery.BinaryLookupQuery(tool, List.of())));
-        buildEtcdBinaryQueries().forEach(queries::add);
+        buildVersionQueries().forEach(queries::add);
         queries.add(CachingHostQueryClient.buildTextQuery(KubeadmFiles.KUBELET));
         queries.add(CachingHostQueryClient.buildTextQuery(ClusterRecord.PATH));
         listUnitNames().forEach(unit -> queries.addAll(buildUnitQueries(unit)));
         queries.addAll(ManifestFactCollector.buildManifestQueries(KubeadmFiles.MANIFESTS));
         MODIFIED_DIRECTORIES.forEach(directory -> queries.add(new HostQuery.RealPathQuery(directory)));
         queries.add(new RunningContainersQuery());
+        queries.add(ContainerRuntimeCollector.RUNTIME);
         return queries;
     }
 
@@ -205,8 +212,9 @@ public final class HostFactCollector {
         return Stream.concat(UNITS.stream(), ApiServerFacts.OTHER_STARTERS.stream());
     }
 
-    private static Stream<HostQuery.BinaryLookupQuery> buildEtcdBinaryQueries() {
+    private static Stream<HostQuery.BinaryLookupQuery> buildVersionQueries() {
         return Stream.of(
+                new HostQuery.BinaryLookupQuery("ctr", List.of("--version")),
                 new HostQuery.BinaryLookupQuery("etcd", List.of("--version")),
                 new HostQuery.BinaryLookupQuery("etcdctl", List.of("version")),
                 new HostQuery.BinaryLookupQuery("etcdutl", List.of("version")));
@@ -216,7 +224,7 @@ public final class HostFactCollector {
         var tools = new LinkedHashMap<>(host.collectToolsByPath());
         Stream.concat(
                         PLAIN_TOOLS.stream().map(tool -> new HostQuery.BinaryLookupQuery(tool, List.of())),
-                        buildEtcdBinaryQueries())
+                        buildVersionQueries())
                 .forEach(query -> host.getResult(query, HostQueryResult.ToolInfo.class)
                         .ifPresent(tool -> tools.put(query.program(), tool)));
         return tools;

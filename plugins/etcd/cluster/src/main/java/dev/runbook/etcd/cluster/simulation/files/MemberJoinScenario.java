@@ -81,7 +81,8 @@ public enum MemberJoinScenario {
                 host.encryption(),
                 host.paths(),
                 host.apiServer(),
-                host.lineage());
+                host.lineage(),
+                host.runtime());
     }
 
     private static ManifestDirectory withoutEndpoint(ManifestDirectory directory, String url) {

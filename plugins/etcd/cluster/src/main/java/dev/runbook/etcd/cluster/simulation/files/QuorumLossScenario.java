@@ -103,7 +103,8 @@ public final class QuorumLossScenario {
                 host.encryption(),
                 host.paths(),
                 host.apiServer(),
-                host.lineage());
+                host.lineage(),
+                host.runtime());
     }
 
     private static MemberDataOnDisk buildSurvivingData(MemberFacts member) {
