@@ -41,7 +41,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Shows which backups of each cluster the --keep options retain. With --yes, deletes the other backups.",
             "The newest complete backup and the newest verified backup of each cluster are always retained.",
-            "So are the newest files of each host, the last backup before etcd lost data and the last backup of each side of a split, until --delete names them."
+            "So are the last drilled backup with its log, the newest files of each host, the last backup before etcd lost data and the last backup of each side of a split, until --delete names them."
         })
 final class BackupPruneCommand extends AbstractBackupReadingCommand {
     @Parameters(paramLabel = "STORE", arity = "0..1", description = BackupHandle.STORE_DESCRIPTION)
@@ -116,7 +116,7 @@ final class BackupPruneCommand extends AbstractBackupReadingCommand {
             names = "--delete",
             paramLabel = "NAME",
             description =
-                    "Delete this backup, which is otherwise retained because later backups may lack its writes or its host files. Can be repeated.")
+                    "Delete this backup, which is otherwise retained because it has passed the last drill, or later backups may lack its writes or its host files. Can be repeated.")
     List<String> named = new ArrayList<>();
 
     @Option(

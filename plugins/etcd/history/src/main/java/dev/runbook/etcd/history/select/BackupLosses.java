@@ -93,10 +93,20 @@ public final class BackupLosses {
                 .flatMap(name -> select(all, List.of(name))
                         .findFirst()
                         .or(() -> BackupName.parse(name)
-                                .filter(_ -> stillOpen.contains(name))
+                                .filter(_ -> stillOpen.contains(name) && !isAccepted(name))
                                 .flatMap(this::findBackupBefore))
                         .stream())
                 .distinct();
+    }
+
+    private boolean isAccepted(String name) {
+        return all.stream().anyMatch(backup -> backup.name().baseName().equals(name) && backup.isLossAccepted());
+    }
+
+    /** Returns whether the loss of a backup's writes would open again without the acceptance of that backup. */
+    boolean needsAcceptanceOf(Backup backup) {
+        return !chain.isEmpty()
+                && findLoss(chain.getFirst()).open().contains(backup.name().baseName());
     }
 
     private Optional<Backup> findBackupBefore(BackupName missing) {

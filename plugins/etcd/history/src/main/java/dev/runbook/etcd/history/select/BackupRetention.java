@@ -23,7 +23,8 @@ import java.util.stream.Stream;
 
 /**
  * Decides which backups may be deleted. {@link RetentionEvaluator} applies the policy, and this class adds the backups that
- * the policy cannot judge, that may hold the only copy of some writes, or that have the keys of a remaining snapshot.
+ * the policy cannot judge, that may hold the only copy of some writes, that have passed the last drill, or that have the keys
+ * of a remaining snapshot.
  *
  * @param named the backups to delete even if a rule keeps them
  */
@@ -43,10 +44,12 @@ public record BackupRetention(RetentionPolicy policy, List<String> named, Instan
     /** Returns one decision for each backup, with the newest backup first. */
     public List<Decision> decide(ClusterBackups cluster) {
         var byPolicy = applyPolicy(cluster);
+        var drilled = cluster.findLastDrilled().map(Backup::name);
         var decisions = cluster.backups().stream()
                 .map(backup -> Optional.ofNullable(byPolicy.get(backup.name()))
                         .map(decision -> new Decision(backup, decision.kept(), decision.reason()))
                         .orElseGet(() -> new Decision(backup, true, explainExemption(backup))))
+                .map(it -> it.keepIf(drilled.equals(Optional.of(it.backup().name())), "last drilled"))
                 .toList();
         var hostFiles = new HashMap<BackupName, String>();
         for (var decision : decisions) {
@@ -158,6 +161,7 @@ public record BackupRetention(RetentionPolicy policy, List<String> named, Instan
     /** Returns the backups that the operator may name for deletion. */
     public static Set<BackupName> listDeletableByName(ClusterBackups cluster) {
         var deletable = listLastHostFiles(cluster);
+        cluster.findLastDrilled().map(Backup::name).ifPresent(deletable::add);
         cluster.streamReliable().findFirst().map(Backup::name).ifPresent(deletable::remove);
         deletable.addAll(listProtected(cluster));
         return deletable;
@@ -208,6 +212,8 @@ public record BackupRetention(RetentionPolicy policy, List<String> named, Instan
         return backup.parseObjects().stream()
                 .filter(object ->
                         !shared.contains(object.stored()) && (object.role() != ObjectType.CHECK || !keepsChecks))
+                .filter(object -> !object.stored().name().equals(backup.resolveAcceptanceName())
+                        || !cluster.losses().needsAcceptanceOf(backup))
                 .sorted(DELETION_ORDER)
                 .map(object -> object.stored().name())
                 .toList();

@@ -2,9 +2,11 @@ package dev.runbook.etcd.history.select;
 
 import dev.runbook.etcd.backup.BackupCheckResult;
 import dev.runbook.etcd.backup.BackupCheckResult.CheckLevel;
+import dev.runbook.etcd.backup.BackupSide;
 import dev.runbook.etcd.backup.LossReport;
 import dev.runbook.etcd.backup.catalog.Backup;
 import dev.runbook.etcd.core.identity.ClusterId;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -17,12 +19,18 @@ import java.util.stream.Stream;
  * @param removed the deleted backups whose check results remain
  */
 public record ClusterBackups(String name, List<Backup> backups, List<Backup> removed, BackupContinuity continuity) {
-    /** Assesses the backups in a listing. */
+    /** Separates the listed backups from the check results of deleted ones, and works out which backups continue each other. */
     public static ClusterBackups of(String name, List<Backup> listed) {
         var backups =
                 listed.stream().filter(backup -> !backup.parts().isEmpty()).toList();
         var removed = listed.stream().filter(backup -> backup.parts().isEmpty()).toList();
-        return new ClusterBackups(name, backups, removed, new BackupContinuity(backups, Optional.empty()));
+        return new ClusterBackups(name, backups, removed, new BackupContinuity(listed, Optional.empty()));
+    }
+
+    /** Returns the rules for a new backup of a side. The acceptance of a deleted backup still counts. */
+    public BackupContinuity toContinuityOf(Optional<BackupSide> side) {
+        return new BackupContinuity(
+                Stream.concat(listDated().stream(), removed.stream()).toList(), side);
     }
 
     public BackupSides sides() {
@@ -143,5 +151,20 @@ public record ClusterBackups(String name, List<Backup> backups, List<Backup> rem
 
     public Optional<BackupCheckResult> findLastPassedCheck(CheckLevel kind) {
         return streamChecks(kind).filter(BackupCheckResult::passed).findFirst();
+    }
+
+    /** Returns the usable backup that has passed a drill most recently. */
+    Optional<Backup> findLastDrilled() {
+        return listDated().stream()
+                .filter(backup -> backup.isUsable() && findLastDrill(backup).isPresent())
+                .max(Comparator.comparing(backup -> findLastDrill(backup).orElseThrow()));
+    }
+
+    /** Returns when a backup last passed a drill. */
+    static Optional<Instant> findLastDrill(Backup backup) {
+        return backup.checks().reversed().stream()
+                .filter(check -> check.kind() == CheckLevel.DRILLED && check.passed())
+                .map(BackupCheckResult::at)
+                .findFirst();
     }
 }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.commons.io.function.IOPredicate;
 
 /**
@@ -36,11 +37,12 @@ public record LogRetention(RecoverablePoints points, List<Backup> kept, Duration
         var decision = new Decision(new ArrayList<>(), new LinkedHashSet<>());
         // The log after a backup whose writes later backups may lack never expires.
         var uncontinued = BackupRetention.listProtected(points.cluster());
+        var drilled = listDrilledPieces();
         for (var pieces : points.listHistories()) {
             long firstNeeded = findFirstNeededIndex(Collections.max(pieces, LogPiece.BY_END), uncontinued);
             LogPiece cover = null;
             for (var piece : pieces) {
-                if (piece.end().index() < firstNeeded) {
+                if (piece.end().index() < firstNeeded && !drilled.contains(piece)) {
                     decision.expired().add(piece);
                 } else if (cover != null && cover.supersedes(piece) && isVerified.test(cover)) {
                     decision.superseded().add(piece);
@@ -51,6 +53,24 @@ public record LogRetention(RecoverablePoints points, List<Backup> kept, Duration
             }
         }
         return decision;
+    }
+
+    /** Returns the pieces that the last drill has replayed. The later ones expire, or a single drill would keep them forever. */
+    private Set<LogPiece> listDrilledPieces() {
+        var backup = points.cluster().findLastDrilled().filter(kept::contains);
+        if (backup.isEmpty()) {
+            return Set.of();
+        }
+        var drill = ClusterBackups.findLastDrill(backup.get()).orElseThrow();
+        var pieces = points.listPiecesFrom(backup.get());
+        long end = pieces.stream()
+                .filter(piece -> !piece.time().isBefore(drill))
+                .mapToLong(piece -> piece.end().index())
+                .min()
+                .orElse(Long.MAX_VALUE);
+        return pieces.stream()
+                .filter(piece -> piece.start().index() < end || piece.end().index() == end)
+                .collect(Collectors.toSet());
     }
 
     /** Returns whether the retention deletes more than the pieces that no backup leads to. */

@@ -11,7 +11,6 @@ import dev.runbook.etcd.cluster.wal.RemoteWal;
 import dev.runbook.etcd.core.copies.DataFingerprint;
 import dev.runbook.etcd.core.copies.SampledWrite;
 import dev.runbook.etcd.core.identity.ClusterId;
-import dev.runbook.etcd.history.select.BackupContinuity;
 import dev.runbook.etcd.history.select.LogPiece;
 import dev.runbook.etcd.history.select.RecoverablePoints;
 import java.io.IOException;
@@ -38,7 +37,9 @@ public record StoreComparison(BackupStore store, StoredLog log) implements Earli
         if (last.isPresent() && isReplaced(last.get(), source, member)) {
             log.putMarker(store, RecoverablePoints.nameDivergence(last.get().history()));
         }
-        return new BackupContinuity(log.points().cluster().listDated(), source.side())
+        return log.points()
+                .cluster()
+                .toContinuityOf(source.side())
                 .compare(snapshot, log.points()::describeWritesAfter, member);
     }
 

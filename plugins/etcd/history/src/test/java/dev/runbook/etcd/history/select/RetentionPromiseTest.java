@@ -20,9 +20,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
+import dev.runbook.etcd.backup.BackupCheckResult;
 import dev.runbook.etcd.backup.BackupCheckResult.CheckLevel;
 import dev.runbook.etcd.backup.catalog.Backup;
 import dev.runbook.etcd.backup.catalog.BackupException;
+import dev.runbook.etcd.backup.catalog.BackupVerifier;
 import dev.runbook.etcd.backup.catalog.IntegrityStatus;
 import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.history.store.MemoryStore;
@@ -34,6 +36,7 @@ import dev.runbook.etcd.history.store.StorePruner;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -95,6 +98,45 @@ class RetentionPromiseTest {
     @Test
     void keepsEveryPromisedPointInRareSituations() throws IOException {
         run(RARE_MIXES, 1, 3, 32, 42);
+    }
+
+    @Test
+    void keepsLastDrilledBackupWithItsLog() throws IOException {
+        var site = new SimulatedSite(new Random(1));
+        site.advance(List.of(SHIPPING));
+        site.advance(List.of(ACCEPTANCE));
+        site.advance(List.of(ACCEPTANCE));
+        var drilled = SimulatedSite.open(site.store).readOwnCluster().backups().getFirst();
+        BackupVerifier.saveCheckResult(
+                site.store,
+                drilled,
+                new BackupCheckResult(
+                        1,
+                        drilled.name().baseName(),
+                        CheckLevel.DRILLED,
+                        site.store.now,
+                        true,
+                        "",
+                        Optional.empty(),
+                        Optional.empty()));
+        for (int count = 0; count < 12; count++) {
+            site.advance(List.of(BACKUP));
+        }
+        var before = Holdings.read(site.store, site);
+        var source = SimulatedSite.open(site.store);
+        var policy = new RetentionPolicy(Map.of(RetentionInterval.LAST, 2), Optional.empty(), Optional.empty());
+        var expired = new ArrayList<Integer>();
+
+        new StorePruner(
+                        source,
+                        new BackupRetention(policy, List.of(), source.now()),
+                        Duration.ofSeconds(1),
+                        true,
+                        false)
+                .prune(before.cluster(), _ -> {}, log -> expired.add(log.expired()));
+
+        assertDrillCanBeRepeated(before, Holdings.read(site.store, site));
+        assertThat(expired.getFirst()).as("the expired pieces after the drill").isPositive();
     }
 
     private static void run(List<List<Event>> mixes, long... defaults) throws IOException {
@@ -247,6 +289,31 @@ class RetentionPromiseTest {
                     .isEqualTo(before.cluster().findLastPassedCheck(kind));
         }
         assertLogIsKept(before, after, kept, logRetention);
+        assertDrillCanBeRepeated(before, after);
+    }
+
+    private static void assertDrillCanBeRepeated(Holdings before, Holdings after) {
+        for (var drill : before.cluster().findLastPassedCheck(CheckLevel.DRILLED).stream()
+                .toList()) {
+            for (var backup : before.cluster().listDated()) {
+                if (backup.checks().contains(drill) && backup.isUsable()) {
+                    assertThat(after.cluster().backups())
+                            .as("the last drilled backup")
+                            .map(Backup::objects)
+                            .contains(backup.objects());
+                    for (var piece : before.points().listPiecesFrom(backup)) {
+                        var entries = Range.openClosed(
+                                piece.start().index(), piece.end().index());
+                        if (!piece.time().isAfter(drill.at())) {
+                            assertThat(after.findEntries(piece.history(), 0).subRangeSet(entries))
+                                    .as("the log of the last drill")
+                                    .isEqualTo(before.findEntries(piece.history(), 0)
+                                            .subRangeSet(entries));
+                        }
+                    }
+                }
+            }
+        }
     }
 
     /** Returns the backups that the documentation promises to keep, by promise. */

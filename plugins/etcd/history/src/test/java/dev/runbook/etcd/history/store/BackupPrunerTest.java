@@ -100,10 +100,7 @@ class BackupPrunerTest {
         assertThat(readCluster().backups().getLast().findProblem()).isEmpty();
     }
 
-    /**
-     * The result of a restore drill must be kept after its backup is deleted, because drills may run monthly while
-     * backups are kept for one week.
-     */
+    /** The result of a drill must outlast its backup, because the verdict needs it until the next drill. */
     @Test
     void keepsLastRestoreDrillResultAfterBackupIsDeleted() throws Exception {
         samples.add(DRILLED);
@@ -111,6 +108,9 @@ class BackupPrunerTest {
         recordPassedCheck(DRILLED, BackupCheckResult.CheckLevel.DRILLED, NOW.minus(Duration.ofDays(5)));
         recordPassedCheck(NEW, BackupCheckResult.CheckLevel.VERIFIED, NOW);
 
+        prune(store);
+        assertThat(readCluster().backups()).extracting(Backup::name).containsExactly(NEW, DRILLED);
+        Pruning.delete(store, readCluster(), readCluster().backups().getLast());
         prune(store);
         assertThat(readCluster().backups()).extracting(Backup::name).containsExactly(NEW);
         assertThat(readCluster().findLastPassedCheck(BackupCheckResult.CheckLevel.DRILLED))
