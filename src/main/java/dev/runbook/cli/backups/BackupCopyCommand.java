@@ -170,9 +170,10 @@ final class BackupCopyCommand extends AbstractBackupReadingCommand {
                         + ByteSizeFormatter.format(copied.bytes()) + ") copied to " + target.url());
         copied.failures().stream().limit(3).forEach(failure -> terminal.printNote("runbook: " + failure));
         if (!copied.failures().isEmpty()) {
-            terminal.printNote("runbook: the copy of the log lacks "
-                    + CountFormatter.format(copied.failures().size(), "piece")
-                    + ". If `backups prune` has run meanwhile, copy again. Otherwise, take a new backup and copy that");
+            terminal.printNote(
+                    "runbook: the copy of the log lacks "
+                            + CountFormatter.format(copied.failures().size(), "piece")
+                            + ". If `backups prune` has run meanwhile, copy again. Otherwise, take a backup with the runbook `backup-offsite`, and copy that backup");
         }
         return copied.failures().isEmpty();
     }

@@ -54,15 +54,13 @@ public final class EtcdRunSummary {
             lines.add("The cluster now has the data of the snapshot."
                     + describeOldData(run).map(sentence -> " " + sentence).orElse(""));
             var holders = listHostsWithOnlyCopy(run.plan());
-            if (holders.isEmpty()) {
-                lines.add("next: check your workloads, and take a new backup");
-            } else {
+            if (!holders.isEmpty()) {
                 lines.add("The recovered data exists only on " + String.join(", ", holders) + ".");
-                lines.add("next: check your workloads, and take a backup with "
-                        + SuggestedCommand.apply("backup")
-                                .withInputs("to=after-" + run.run() + ".db")
-                                .inBackticks());
             }
+            lines.add("next: check your workloads, and take a backup with "
+                    + SuggestedCommand.apply("backup")
+                            .withInputs("to=after-" + run.run() + ".db")
+                            .inBackticks());
         } else {
             for (var event : run.events()) {
                 if (event instanceof RunEvent.ActionEnded ended

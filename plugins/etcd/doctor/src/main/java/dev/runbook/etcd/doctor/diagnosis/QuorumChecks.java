@@ -29,7 +29,7 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
 
     private static final String SHORT_DOWNTIME = "the API is unavailable during the restore";
     private static final String RELEASE_BACKUP =
-            "If the cluster has the right data, take a new backup, and then accept that backup"
+            "If the cluster has the right data, take a backup with `runbook backups create` or the runbook `backup-offsite`, and then accept that backup"
                     + " with `runbook backups accept`.";
 
     /** Orders logs as a Raft election does. A longer log from an earlier term may lack acknowledged writes. */

@@ -19,6 +19,7 @@ import dev.runbook.etcd.cluster.facts.DataDirectoryFacts;
 import dev.runbook.etcd.cluster.lineage.ClusterSide;
 import dev.runbook.etcd.cluster.model.MemberDataLocation;
 import dev.runbook.etcd.cluster.planning.LiveEtcdCluster;
+import dev.runbook.etcd.cluster.planning.SuggestedCommands;
 import dev.runbook.etcd.operations.restore.ReplacedDataFinder;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -390,7 +391,8 @@ final class RejoinSequence {
         lines.addAll(describeHeldHosts());
         if (remaining.isEmpty() && !writes.isEmpty()) {
             lines.addAll(Rejoin.warnAboutClients(facts));
-            lines.add("next: take a new backup");
+            lines.add("next: take a backup with "
+                    + SuggestedCommands.formatApplyCommand(facts, "backup", "to=after-rejoin.db"));
         }
         return lines;
     }
