@@ -48,8 +48,9 @@ final class ShipCommand extends AbstractConnectingCommand {
             throw new UsageException(String.valueOf(e.getMessage()));
         }
         var settings = encryption.toSettings();
+        var inventories = inventory.requireInventories();
         try {
-            return new ShippingLoop(terminal, connections, inventory.requireInventories(), url, settings)
+            return new ShippingLoop(terminal, connections, () -> inventories, url, settings)
                     .run((shipper, _) -> shipper.runRound());
         } catch (DataLossException e) {
             e.report().formatLines("runbook: ").forEach(terminal::printNote);

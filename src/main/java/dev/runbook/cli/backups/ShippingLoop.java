@@ -31,12 +31,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
+import java.util.function.Supplier;
 
-/** Ships the log of a cluster until the thread is interrupted. {@code backups ship} and the service of {@code protect} are this loop. */
+/**
+ * Ships the log of a cluster until the thread is interrupted. {@code backups ship} and the service of {@code protect} are this loop.
+ *
+ * @param inventories is called for each backup, because the service follows the members
+ */
 public record ShippingLoop(
         Terminal terminal,
         ConnectionOptions connections,
-        List<Path> inventories,
+        Supplier<List<Path>> inventories,
         String url,
         ProtectionSettings settings) {
     /** The longest pause after failures. Each attempt examines the hosts and lists the store. */
@@ -57,8 +62,8 @@ public record ShippingLoop(
         var signer = key.isPresent()
                 ? Optional.of(SshSigner.read(Path.of(key.get()), Optional.empty()))
                 : Optional.<SshSigner>empty();
-        var selected =
-                ClusterSession.selectHosts(terminal, inventories, connections, List.of("etcd", "kube_control_plane"));
+        var selected = ClusterSession.selectHosts(
+                terminal, inventories.get(), connections, List.of("etcd", "kube_control_plane"));
         if (selected.isEmpty()) {
             return ExitCode.BAD_INPUT;
         }
@@ -67,15 +72,18 @@ public record ShippingLoop(
             throw new UsageException("simulated hosts have no log to ship; pass the inventory of a real cluster");
         }
         var engine = new Engine(new StateDirectory(environment).openRunStore(), connector, environment.clock());
-        var request = connector.attachCredentials(buildBackupRequest());
-        var background = Executors.newSingleThreadExecutor(
+        InventoryCluster.BackupPlanner planner = () -> {
+            environment.hosts().forgetClosed();
+            return planBackup(engine, connector.attachCredentials(buildBackupRequest()));
+        };
+        var background = Executors.newCachedThreadPool(
                 Thread.ofPlatform().daemon().name("shipping").factory());
-        try (var store = new BackupStoreConnector(new BackupKeyOptions(), connections).openStore(url);
-                var fleet = connector.open(selected.get().hosts())) {
+        try (var store = new BackupStoreConnector(new BackupKeyOptions(), connections).openStore(url)) {
             var target = new ShippingTarget(store, recipients, signer);
-            var cluster = new InventoryCluster(
-                    fleet, selected.get().groups(), () -> planBackup(engine, request), target, environment.clock());
-            try (var shipper = new LogShipper(cluster, target, environment.clock(), background, terminal::printNote)) {
+            try (var cluster = new InventoryCluster(
+                            openHosts(connector, selected.get()), planner, target, environment.clock());
+                    var shipper =
+                            new LogShipper(cluster, target, environment.clock(), background, terminal::printNote)) {
                 var pause = Duration.ZERO;
                 while (true) {
                     var watch = Stopwatch.createStarted();
@@ -96,6 +104,12 @@ public record ShippingLoop(
         }
     }
 
+    public static InventoryCluster.Hosts openHosts(CliHostConnector connector, ClusterSession.SelectedHosts selected)
+            throws UsageException {
+        return new InventoryCluster.Hosts(
+                connector.open(selected.hosts()), connector.open(selected.hosts()), selected.groups());
+    }
+
     /** The host files contain private keys, so they are saved only with encryption. */
     private RunbookLoadRequest buildBackupRequest() {
         var environment = connections.environment();
@@ -104,7 +118,7 @@ public record ShippingLoop(
         return RunbookTargetOptions.buildRequest(
                 environment,
                 isEncrypted ? runbook : runbook.resolveSibling("parts/back-up-unencrypted.yml"),
-                inventories,
+                inventories.get(),
                 // Without encryption or a signature, the step would take a plain path for the name of a snapshot file.
                 DeclaredSettings.listBackupInputs(
                         url.contains("://") ? url : "file://" + url,

@@ -132,6 +132,7 @@ final class StatusCommand extends AbstractBackupReadingCommand {
         if (statuses.isEmpty()) {
             terminal.printText(BackupName.parseClusterName(url) + ": at risk: the store has no backup");
             terminal.printText(VerdictFormatter.formatServiceProblems(url));
+            terminal.printText("  next: " + VerdictFormatter.adviseProtection(url));
             printEmptyStoreNote(terminal, source.store().url());
             staleClusters.add("any cluster");
         } else {

@@ -32,7 +32,7 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /** Replaces each {@code -i [USER@]HOST} of a command with an inventory file of the cluster that the host belongs to. */
 public final class DiscoveredInventories {
-    private static final Set<String> READING_COMMANDS = Set.of("doctor", "history", "facts", "ship");
+    private static final Set<String> READING_COMMANDS = Set.of("doctor", "history", "facts", "ship", "protect");
     private static final Set<String> CONNECTION_CODES = Set.of("unreachable", FactCollector.UNKNOWN_HOST_KEY);
     private static final Set<String> BACKUP_RUNBOOKS = Set.of("backup.yml", "backup-offsite.yml");
 

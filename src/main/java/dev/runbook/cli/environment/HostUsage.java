@@ -1,5 +1,6 @@
 package dev.runbook.cli.environment;
 
+import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.engine.transport.SudoLogPolicy;
 import dev.runbook.engine.transport.ssh.SshConnectionPool;
@@ -41,6 +42,11 @@ public final class HostUsage {
     public NodeSet track(NodeSet nodes) {
         connections.add(nodes);
         return nodes;
+    }
+
+    /** Forgets the hosts without a session, so that a command that never ends does not keep all its connections in memory. */
+    public void forgetClosed() {
+        connections.removeIf(nodes -> nodes.nodes().values().stream().noneMatch(Node::hasOpenSession));
     }
 
     /** Closes the connections that a failed command has left open. A host regards their lock owner as connected. */

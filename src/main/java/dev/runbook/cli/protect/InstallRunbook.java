@@ -72,7 +72,13 @@ record InstallRunbook(ServiceLayout layout, List<ServiceFile> files, Optional<Pa
                         : "restarted")
                 + "}");
         steps.add("name: Wait for the first backup and the log\n    timeout: 2h\n    command: {read_only: true, argv: "
-                + formatWords(List.of("sh", waitScript.toString(), layout.name())) + "}");
+                + formatWords(List.of(
+                        "sh",
+                        waitScript.toString(),
+                        layout.name(),
+                        layout.runtimeDirectory().toString(),
+                        "30"))
+                + "}");
         var inputs = files.stream().filter(ServiceFile::isSecret).map(file -> nameInput(file) + ": secret");
         return "name: Protect " + layout.cluster() + "\nhosts: localhost\ninputs: {"
                 + inputs.collect(Collectors.joining(", ")) + "}\nsteps:\n  - " + String.join("\n  - ", steps) + "\n";

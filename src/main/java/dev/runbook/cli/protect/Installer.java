@@ -1,5 +1,6 @@
 package dev.runbook.cli.protect;
 
+import com.google.common.base.Stopwatch;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.cli.apply.ApplyWorkflow;
 import dev.runbook.cli.inventory.BackupStoreConnector;
@@ -43,6 +44,7 @@ import java.util.regex.Pattern;
 /** Checks the cluster and the store, installs the service in an ordinary run, and waits until it has proved its work. */
 record Installer(Terminal terminal, BackupStoreConnector stores, List<Path> inventories, boolean assumeYes) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+    private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(15);
 
     ExitCode install(ProtectionSettings given) throws IOException, UsageException, InterruptedException {
         var environment = terminal.environment();
@@ -73,23 +75,19 @@ record Installer(Terminal terminal, BackupStoreConnector stores, List<Path> inve
             installed.ifPresent(own -> allowed.addAll(own.list(Setting.ALLOW)));
         }
         var settings = renderer.complete(merged.with(Setting.ALLOW, allowed), keys);
-        var files = renderer.render(settings, keys);
         var directory = requireUsableByService(url);
         var facts = examineCluster(connections, selected.get());
         if (facts.isEmpty()) {
             return ExitCode.PREFLIGHT;
         }
+        // The examination has added any host key that the operator has accepted.
+        var files = renderer.render(settings, keys);
         var access = new BackupStoreConnector(BackupKeyOptions.ofDeclared(settings), connections);
         try (var store = access.openStore(url)) {
             var check = new StoreCheck(store, settings, environment.clock().instant());
             var signers = keys.toSigner().toAllowedSigners();
             check.requireSameCluster(facts.get().findCurrent(), signers);
-            boolean keepsRetention = installed
-                    .filter(old -> old.findStore().equals(settings.findStore())
-                            && old.toRetentionPolicy().equals(settings.toRetentionPolicy())
-                            && old.get(Setting.KEEP_LOG).equals(settings.get(Setting.KEEP_LOG)))
-                    .isPresent();
-            if (!mayExpire && !keepsRetention) {
+            if (!mayExpire && installed.filter(settings::prunesLike).isEmpty()) {
                 check.requireNoExpiry(signers);
             }
         }
@@ -210,7 +208,8 @@ record Installer(Terminal terminal, BackupStoreConnector stores, List<Path> inve
                 && (keys.recovery().isPresent()
                         || settings.find(Setting.IDENTITY).isPresent())) {
             terminal.printNote(
-                    "Waiting for a drill" + (keys.recovery().isPresent() ? " that uses only the recovery file." : "."));
+                    "Waiting for a drill" + (keys.recovery().isPresent() ? " that uses only the recovery file." : ".")
+                            + " The drill replays the log, and restores the result into a temporary cluster on one host.");
             failure = requestDrill(layout, keys.recovery().isPresent() ? Files.readString(keys.file()) : "");
             verdict = ProtectionStatus.read(access, url, settings, clock.instant())
                     .verdict();
@@ -225,7 +224,7 @@ record Installer(Terminal terminal, BackupStoreConnector stores, List<Path> inve
     }
 
     /** Returns why the drill has failed, or an empty text. The runtime directory is in memory, and vanishes with the service. */
-    private static String requestDrill(ServiceLayout layout, String recovery) throws IOException, InterruptedException {
+    private String requestDrill(ServiceLayout layout, String recovery) throws IOException, InterruptedException {
         var request = layout.runtimeDirectory().resolve(ServiceLayout.DRILL_REQUEST);
         var result = request.resolveSibling(ServiceLayout.DRILL_RESULT);
         // The service could replace a file in its own directory with a link before the owner changes.
@@ -234,8 +233,14 @@ record Installer(Terminal terminal, BackupStoreConnector stores, List<Path> inve
             Files.deleteIfExists(result);
             Files.setOwner(Files.writeString(part, recovery), Files.getOwner(layout.runtimeDirectory()));
             Files.move(part, request, StandardCopyOption.ATOMIC_MOVE);
+            var watch = Stopwatch.createStarted();
+            var nextNote = PROGRESS_INTERVAL;
             while (Files.exists(request) && !Files.exists(result)) {
                 Thread.sleep(POLL_INTERVAL);
+                if (watch.elapsed().compareTo(nextNote) >= 0) {
+                    terminal.printNote("  The drill is still running after " + nextNote.toSeconds() + " s.");
+                    nextNote = nextNote.plus(PROGRESS_INTERVAL);
+                }
             }
             try (var text = Files.newInputStream(result, LinkOption.NOFOLLOW_LINKS)) {
                 return new String(text.readAllBytes(), StandardCharsets.UTF_8);

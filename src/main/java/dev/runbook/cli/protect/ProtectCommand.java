@@ -106,7 +106,7 @@ public final class ProtectCommand extends AbstractBackupReadingCommand {
             return new ShippingLoop(
                             terminal,
                             connections,
-                            inventories,
+                            service::listInventories,
                             settings.findStore().orElseThrow(),
                             settings)
                     .run(service);

@@ -8,7 +8,6 @@ import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.formats.io.DurableFile;
-import dev.runbook.engine.formats.text.EnumNames;
 import dev.runbook.etcd.backup.BackupName;
 import dev.runbook.etcd.backup.catalog.BackupException;
 import dev.runbook.etcd.history.protection.Duty;
@@ -18,9 +17,11 @@ import dev.runbook.etcd.history.protection.ServiceLayout;
 import dev.runbook.etcd.history.protection.Setting;
 import dev.runbook.etcd.history.protection.StoreSummary;
 import dev.runbook.etcd.history.protection.VerdictFormatter;
+import dev.runbook.etcd.history.shipping.BackupNeed;
 import dev.runbook.etcd.history.shipping.DataLossException;
 import dev.runbook.etcd.history.shipping.InventoryCluster;
 import dev.runbook.etcd.history.shipping.LogShipper;
+import dev.runbook.etcd.history.store.MetadataCache;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
@@ -39,10 +40,7 @@ import org.jspecify.annotations.Nullable;
 final class ProtectionService implements ShippingLoop.Round, AutoCloseable {
     private static final Duration VERDICT_INTERVAL = Duration.ofMinutes(1);
 
-    /** Gives {@code protect} the time to ask for the first drill, and keeps a service that crashes from drilling. */
-    private static final Duration FIRST_DRILL_DELAY = Duration.ofMinutes(1);
-
-    private static final String DRILL = EnumNames.toKebabCase(Duty.DRILL);
+    private record Attempt(Instant start, int failures) {}
 
     private final Terminal terminal;
     private final BackupStoreConnector stores;
@@ -51,7 +49,9 @@ final class ProtectionService implements ShippingLoop.Round, AutoCloseable {
     private final ServiceCommands commands;
     private final Path runtimeDirectory;
     private final Workers workers;
-    private final Map<Duty, Instant> lastAttempts = new ConcurrentHashMap<>();
+    private final MemberFollower members;
+    private final MetadataCache metadata = new MetadataCache();
+    private final Map<Duty, Attempt> lastAttempts = new ConcurrentHashMap<>();
     private final AtomicReference<@Nullable Thread> cancellableDrill = new AtomicReference<>();
     private volatile Instant lastVerdictTime = Instant.EPOCH;
     private volatile boolean isShipping;
@@ -65,18 +65,24 @@ final class ProtectionService implements ShippingLoop.Round, AutoCloseable {
         var directory =
                 new StateDirectory(terminal.environment()).resolveServiceDirectory(BackupName.parseClusterName(store));
         DurableFile.createPrivateDirectories(directory);
-        commands = new ServiceCommands(stores.connections(), inventories, directory);
+        members = new MemberFollower(terminal, stores.connections(), settings, inventories, directory);
+        commands = new ServiceCommands(stores.connections(), members::listInventories, directory);
         runtimeDirectory =
                 terminal.environment().findPathVariable("RUNTIME_DIRECTORY").orElse(directory);
-        workers = new Workers(terminal, runtimeDirectory.resolve(ServiceLayout.PROBLEMS));
-        lastAttempts.put(Duty.DRILL, now().minus(Duty.DRILL.pause()).plus(FIRST_DRILL_DELAY));
+        workers = new Workers(terminal::printNote, runtimeDirectory);
+        // This gives `protect` the time to ask for the first drill, and keeps a service that crashes from drilling.
+        lastAttempts.put(Duty.DRILL, new Attempt(now(), 0));
         // The next drill may be a day away, and the temporary cluster of a killed one has every Secret.
-        workers.start(DRILL, this::removeDrills);
+        workers.start(Task.DRILL, this::removeDrills);
+    }
+
+    List<Path> listInventories() {
+        return members.listInventories();
     }
 
     /** A host that is gone can never be cleaned, so a failure must not prevent later drills. */
     private void removeDrills() {
-        var _ = workers.attempt("removal of a drill", commands::rollBackUnfinishedRuns);
+        var _ = workers.attempt(Task.DRILL_REMOVAL, commands::rollBackUnfinishedRuns);
     }
 
     private Instant now() {
@@ -84,22 +90,26 @@ final class ProtectionService implements ShippingLoop.Round, AutoCloseable {
     }
 
     @Override
-    public boolean run(LogShipper shipper, InventoryCluster cluster) {
+    public boolean run(LogShipper shipper, InventoryCluster cluster) throws IOException {
         var failure = ship(shipper);
         isShipping = failure.isEmpty();
-        if (workers.record("shipping", failure)) {
+        if (!isShipping) {
+            Files.deleteIfExists(runtimeDirectory.resolve(ServiceLayout.READY));
+        }
+        if (workers.record(Task.SHIPPING, failure)) {
             lastVerdictTime = Instant.EPOCH;
         }
-        if (hasPassed(lastVerdictTime, VERDICT_INTERVAL) && !workers.isRunning("verdict")) {
+        if (hasPassed(lastVerdictTime, VERDICT_INTERVAL) && !workers.isRunning(Task.VERDICT)) {
             lastVerdictTime = now();
-            workers.start("verdict", () -> judge(shipper, cluster));
+            workers.start(Task.VERDICT, () -> judge(shipper, cluster));
+            workers.start(Task.MEMBERS, () -> checkMembers(cluster));
         }
         if (Files.exists(runtimeDirectory.resolve(ServiceLayout.DRILL_REQUEST))) {
-            workers.start(DRILL, () -> answerDrillRequest(cluster));
+            workers.start(Task.DRILL, () -> answerDrillRequest(cluster));
         }
         if (cancellableDrill.get() != null) {
             workers.start(
-                    "watch for other runs",
+                    Task.RUN_WATCH,
                     () -> cluster.findActiveRun()
                             .map(_ -> cancellableDrill.getAndSet(null))
                             .ifPresent(Thread::interrupt));
@@ -117,7 +127,7 @@ final class ProtectionService implements ShippingLoop.Round, AutoCloseable {
         } catch (BackupException e) {
             failure = e.getMessage() + "; " + e.hint();
         }
-        if (workers.record("shipping", Optional.of(failure))) {
+        if (workers.record(Task.SHIPPING, Optional.of(failure))) {
             terminal.printNote("warning: nothing is being shipped: " + failure);
         }
         return Optional.of(failure);
@@ -127,8 +137,22 @@ final class ProtectionService implements ShippingLoop.Round, AutoCloseable {
         return Duration.between(since, now()).abs().compareTo(time) >= 0;
     }
 
+    private void checkMembers(InventoryCluster cluster) throws IOException, UsageException {
+        var problems = members.follow(cluster);
+        if (!problems.isEmpty()) {
+            throw new IOException(String.join("; ", problems) + ". Unless a host is only down, "
+                    + VerdictFormatter.adviseProtection(store));
+        }
+    }
+
+    private ProtectionStatus readStatus() throws IOException {
+        try (var source = stores.openSource(store, now())) {
+            return ProtectionStatus.read(source, metadata, settings);
+        }
+    }
+
     private void judge(LogShipper shipper, InventoryCluster cluster) throws IOException {
-        var status = ProtectionStatus.read(stores, store, settings, now());
+        var status = readStatus();
         var verdict = new VerdictFormatter(status.verdict(), store).describe();
         if (!verdict.equals(lastVerdict)) {
             lastVerdict = verdict;
@@ -136,13 +160,13 @@ final class ProtectionService implements ShippingLoop.Round, AutoCloseable {
         }
         var metrics = settings.find(Setting.METRICS).map(Path::of).orElse(runtimeDirectory.resolve("metrics.prom"));
         workers.start(
-                "update of the metrics",
+                Task.METRICS,
                 () -> AtomicFile.writePublic(metrics, ProtectionStatus.renderMetrics(List.of(status), now())));
         var heartbeat =
                 settings.find(Setting.HEARTBEAT).or(() -> terminal.environment().findVariable(Heartbeat.VARIABLE));
         if (isShipping && status.verdict().risk().isEmpty() && heartbeat.isPresent()) {
             workers.start(
-                    "heartbeat",
+                    Task.HEARTBEAT,
                     () -> Heartbeat.send(heartbeat.get(), terminal.environment().variables()));
         }
         startDueWork(status.verdict().store(), shipper, cluster);
@@ -150,46 +174,47 @@ final class ProtectionService implements ShippingLoop.Round, AutoCloseable {
 
     private void startDueWork(StoreSummary summary, LogShipper shipper, InventoryCluster cluster) throws IOException {
         var now = now();
-        if (Duty.BACKUP.isDue(summary, settings, now)) {
-            start(Duty.BACKUP, () -> backUp(shipper, "it is due"));
-        } else if (cluster.findLastAnswer()
-                .current()
-                // After a restore, the shipper takes its own backup, and a second one would make it wait.
-                .filter(side -> isShipping && Duty.isBackupOutdated(summary, side))
-                .isPresent()) {
-            start(Duty.BACKUP, () -> backUp(shipper, "the newest backup does not match the members"));
+        var need = Duty.findBackupNeed(
+                summary, cluster.findLastFacts().findCurrent().current(), settings, now);
+        if (need.isPresent()) {
+            start(Duty.BACKUP, () -> backUp(need.get(), shipper, cluster));
         } else if (isShipping) {
             // The shipper may have taken the backup at which this duty has failed.
-            var _ = workers.record(EnumNames.toKebabCase(Duty.BACKUP), Optional.empty());
+            var _ = workers.record(Task.BACKUP, Optional.empty());
             Files.write(runtimeDirectory.resolve(ServiceLayout.READY), new byte[0]);
+        }
+        if (summary.gap().isPresent()) {
+            shipper.requestCheck();
         }
         if (Duty.VERIFICATION.isDue(summary, settings, now)) {
             start(Duty.VERIFICATION, () -> commands.runOnStore("verify", List.of()));
         }
         // This asks every host, and a frozen one must not delay the next verdict.
-        workers.start("check for other runs", () -> startExclusiveWork(summary, cluster, now));
+        workers.start(Task.RUN_CHECK, () -> startExclusiveWork(summary, cluster, now));
     }
 
     private void startExclusiveWork(StoreSummary summary, InventoryCluster cluster, Instant now) {
         // Pruning could delete the backup that a drill or an operator's restore is reading.
-        if (workers.isRunning(DRILL) || cluster.findActiveRun().isPresent()) {
+        if (workers.isRunning(Task.DRILL) || cluster.findActiveRun().isPresent()) {
             return;
         }
         if (Duty.PRUNING.isDue(summary, settings, now)) {
             start(Duty.PRUNING, () -> commands.runOnStore("prune", List.of("--yes")));
         }
-        if (!workers.isRunning(EnumNames.toKebabCase(Duty.PRUNING)) && Duty.DRILL.isDue(summary, settings, now)) {
+        if (!workers.isRunning(Task.PRUNING) && Duty.DRILL.isDue(summary, settings, now)) {
             start(Duty.DRILL, () -> drill(cluster, List.of()));
         }
     }
 
     private void start(Duty duty, Workers.Work work) {
-        var name = EnumNames.toKebabCase(duty);
-        if (hasPassed(lastAttempts.getOrDefault(duty, Instant.EPOCH), duty.pause()) && !workers.isRunning(name)) {
-            lastAttempts.put(duty, now());
-            workers.start(name, () -> {
+        var last = lastAttempts.getOrDefault(duty, new Attempt(Instant.EPOCH, 0));
+        if (hasPassed(last.start(), duty.pauseAfter(last.failures())) && !workers.isRunning(Task.of(duty))) {
+            var start = now();
+            lastAttempts.put(duty, new Attempt(start, last.failures() + 1));
+            workers.start(Task.of(duty), () -> {
                 try {
                     work.run();
+                    lastAttempts.put(duty, new Attempt(start, 0));
                 } finally {
                     lastVerdictTime = Instant.EPOCH;
                 }
@@ -197,16 +222,19 @@ final class ProtectionService implements ShippingLoop.Round, AutoCloseable {
         }
     }
 
-    private void backUp(LogShipper shipper, String reason) throws IOException {
-        shipper.takeBackup(reason);
+    private void backUp(BackupNeed need, LogShipper shipper, InventoryCluster cluster) throws IOException {
+        // The backup must have the files of a new member.
+        var _ = workers.attempt(Task.MEMBERS, () -> checkMembers(cluster));
+        shipper.takeBackup(
+                need, answer -> Duty.findBackupNeed(readStatus().verdict().store(), answer.current(), settings, now()));
         lastAttempts.remove(Duty.VERIFICATION);
     }
 
     private void answerDrillRequest(InventoryCluster cluster) throws IOException, UsageException {
         var request = runtimeDirectory.resolve(ServiceLayout.DRILL_REQUEST);
         var options = Files.size(request) == 0 ? List.<String>of() : List.of("--identity", request.toString());
-        lastAttempts.put(Duty.DRILL, now());
-        var failure = workers.attempt(DRILL, () -> drill(cluster, options));
+        var failure = workers.attempt(Task.DRILL, () -> drill(cluster, options));
+        lastAttempts.put(Duty.DRILL, new Attempt(now(), failure.isPresent() ? 1 : 0));
         AtomicFile.writePrivate(runtimeDirectory.resolve(ServiceLayout.DRILL_RESULT), failure.orElse(""));
         Files.deleteIfExists(request);
         lastVerdictTime = Instant.EPOCH;

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /**
  * Runs the commands of the service, each in a process of its own. The service can therefore kill a drill, and a large
@@ -21,7 +22,7 @@ import java.util.concurrent.TimeoutException;
  *
  * @param directory the state directory of the commands
  */
-record ServiceCommands(ConnectionOptions connections, List<Path> inventories, Path directory) {
+record ServiceCommands(ConnectionOptions connections, Supplier<List<Path>> inventories, Path directory) {
     private static final Duration TIMEOUT = Duration.ofHours(2);
     private static final String HOST_DIRECTORY = "/var/lib/runbook-drills";
     private static final int SHOWN_LINES = 20;
@@ -30,9 +31,15 @@ record ServiceCommands(ConnectionOptions connections, List<Path> inventories, Pa
     void runOnStore(String subcommand, List<String> options) throws IOException {
         var arguments = new ArrayList<>(List.of("backups", subcommand));
         arguments.addAll(options);
-        inventories.forEach(inventory -> arguments.addAll(List.of(
-                "-i",
-                connections.environment().resolve(inventory).toAbsolutePath().toString())));
+        inventories
+                .get()
+                .forEach(inventory -> arguments.addAll(List.of(
+                        "-i",
+                        connections
+                                .environment()
+                                .resolve(inventory)
+                                .toAbsolutePath()
+                                .toString())));
         run(arguments);
     }
 

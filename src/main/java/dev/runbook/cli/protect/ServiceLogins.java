@@ -27,6 +27,11 @@ final class ServiceLogins {
     private final Set<String> knownHosts = new LinkedHashSet<>();
     private final Map<List<UnattendedLogin>, String> jumpHosts = new HashMap<>();
 
+    private final List<String> aliases = new ArrayList<>();
+
+    /** The login of the first host, with which the service tries a new member. */
+    private List<String> defaultLogin = List.of();
+
     ServiceLogins(SshSettings settings, Path directory) {
         this.settings = settings;
         this.directory = directory;
@@ -35,48 +40,55 @@ final class ServiceLogins {
     /** Makes {@code name} an alias for the connection. */
     void add(String name, HostConnectionConfig.SshConnection connection) throws UsageException, IOException {
         try {
-            addHop(name, UnattendedLogin.resolveRoute(settings, connection));
+            var lines = addHop(name, UnattendedLogin.resolveRoute(settings, name, connection));
+            defaultLogin = defaultLogin.isEmpty() ? lines : defaultLogin;
         } catch (NodeUnreachableException e) {
             throw new UsageException(e.getMessage() + "; " + e.advice());
         }
     }
 
-    private void addHop(String name, List<UnattendedLogin> route) throws UsageException {
+    /** Returns the options that do not depend on the address. */
+    private List<String> addHop(String name, List<UnattendedLogin> route) throws UsageException {
         var hop = route.getLast();
-        if (hop.keys().isEmpty()) {
-            throw new UsageException(
-                    "the service cannot log in to " + hop.address() + " with an agent, a passphrase or a password;"
-                            + " create a key with `ssh-keygen -t ed25519 -N '' -f KEY`, authorize it on the hosts, and pass --private-key KEY");
+        var key = hop.key()
+                .orElseThrow(
+                        () -> new UsageException(
+                                "the service cannot log in to " + hop.address()
+                                        + " with an agent, a passphrase or a password;"
+                                        + " create a key with `ssh-keygen -t ed25519 -N '' -f KEY`, authorize it on the hosts, and pass --private-key KEY"));
+        if (!keys.contains(key)) {
+            keys.add(key);
         }
-        var lines = new ArrayList<>(List.of(
-                "Host " + requireWord(name),
-                "HostName " + requireWord(hop.address()),
+        var login = new ArrayList<>(List.of(
                 "Port " + hop.port(),
-                "User " + requireWord(hop.user())));
+                "User " + requireWord(hop.user()),
+                "IdentityFile " + directory.resolve(nameKey(keys.indexOf(key)))));
         var jumps = route.subList(0, route.size() - 1);
         if (!jumps.isEmpty()) {
             if (jumpHosts.putIfAbsent(jumps, "runbook-jump-" + (jumpHosts.size() + 1)) == null) {
-                addHop(jumpHosts.getOrDefault(jumps, ""), jumps);
+                var _ = addHop(jumpHosts.getOrDefault(jumps, ""), jumps);
             }
-            lines.add("ProxyJump " + jumpHosts.get(jumps));
+            login.add("ProxyJump " + jumpHosts.get(jumps));
         }
+        var lines = new ArrayList<>(List.of("Host " + requireWord(name), "HostName " + requireWord(hop.address())));
+        lines.addAll(login);
         if (hop.hostKeyAlias().isPresent()) {
             lines.add("HostKeyAlias " + requireWord(hop.hostKeyAlias().get()));
         }
         hop.proxyCommand().ifPresent(command -> lines.add("ProxyCommand " + command.replace("%", "%%")));
-        for (var key : hop.keys()) {
-            if (!keys.contains(key)) {
-                keys.add(key);
-            }
-            lines.add("IdentityFile " + directory.resolve(nameKey(keys.indexOf(key))));
-        }
         knownHosts.addAll(hop.knownHosts());
+        aliases.add(name);
         config.append(String.join("\n  ", lines)).append('\n');
+        return login;
+    }
+
+    static boolean isWord(String text) {
+        return text.matches("\\w[\\w.:@-]*|:[\\w.:]+");
     }
 
     /** A name may come from a host, and must not add a line or a pattern to the configuration. */
     static String requireWord(String text) throws UsageException {
-        if (!text.matches("\\w[\\w.:@-]*|:[\\w.:]+")) {
+        if (!isWord(text)) {
             throw new UsageException("the service cannot use the name \"" + text
                     + "\"; write an inventory whose hosts and users have only letters, digits, dots and dashes");
         }
@@ -93,7 +105,9 @@ final class ServiceLogins {
         files.add(ServiceFile.ofText(directory.resolve(KNOWN_HOSTS), String.join("\n", knownHosts)));
         files.add(ServiceFile.ofText(
                 directory.resolve(DeclaredSettings.SSH_CONFIG_FILE),
-                config + "Host *\n  IdentitiesOnly yes\n  UserKnownHostsFile " + directory.resolve(KNOWN_HOSTS)));
+                config + "Host * !" + String.join(" !", aliases) + "\n  " + String.join("\n  ", defaultLogin)
+                        + "\nHost *\n  IdentitiesOnly yes\n  GlobalKnownHostsFile /etc/ssh/ssh_known_hosts\n  UserKnownHostsFile "
+                        + directory.resolve(KNOWN_HOSTS)));
         return files;
     }
 }

@@ -577,7 +577,7 @@ class ShippedWeekTest {
 
     private List<StoredObject> listPieces() throws IOException {
         return store.list("log/").stream()
-                .filter(object -> !object.name().startsWith("log/diverged-"))
+                .filter(object -> !object.name().matches("log/(diverged|damaged)-.*"))
                 .toList();
     }
 

@@ -65,6 +65,7 @@ class ProtectExternalTest {
                                 "rebuilds only kubeadm")
                         .doesNotContain(ObjectStorage.SECRET, "planted-token", "AGE-SECRET", "PRIVATE KEY");
                 assertThat(machine.run("cat prod-recovery.txt")).isEqualTo(key);
+                machine.run("cat /etc/runbook/prod/ssh-key-* | cmp - .ssh/id_ecdsa");
                 Poller.pollUntil("a heartbeat", TIMEOUT, () -> beats.get() > 0 ? "" : "none yet");
                 assertThat(machine.run(protect))
                         .as("a repetition, without credentials")

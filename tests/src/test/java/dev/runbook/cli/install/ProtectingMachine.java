@@ -48,6 +48,8 @@ final class ProtectingMachine implements AutoCloseable {
         networks.add(network);
         shell.run("docker cp -q %1$s/id_ed25519 %2$s:/root/.ssh/; docker cp -q %1$s/known_hosts %2$s:/root/.ssh/"
                 .formatted(fleet.directory(), node.containerId()));
+        // The first default key is one that the hosts reject.
+        run("mv .ssh/id_ed25519 .ssh/id_ecdsa; ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519");
     }
 
     /** Runs a script as root. The function {@code with_key} runs a command with the credentials of the store. */

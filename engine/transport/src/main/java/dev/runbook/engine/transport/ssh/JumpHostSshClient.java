@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +26,7 @@ final class JumpHostSshClient extends SSHClient {
     private final Optional<JumpHostPool.Lease<JumpHostSshClient>> jump;
     private final Optional<ProxyCommand> proxyCommand;
     private boolean hasUsedSecurityKey;
+    private Optional<Path> keyFile = Optional.empty();
     private boolean isAwaitingBanner;
     private volatile @Nullable DirectConnection jumpChannel;
 
@@ -86,6 +88,15 @@ final class JumpHostSshClient extends SSHClient {
     boolean wasDroppedBeforeBanner() {
         // A proxy command may also have failed because its own login was denied, which must not be repeated.
         return isAwaitingBanner && (proxyCommand.isEmpty() || DroppedLoginRetry.isReportedIn(describeProxyErrors()));
+    }
+
+    void setKeyFile(Optional<Path> file) {
+        keyFile = file;
+    }
+
+    /** Returns the file of the key with which the login has succeeded. */
+    Optional<Path> findKeyFile() {
+        return keyFile;
     }
 
     void markSecurityKeyAsUsed() {

@@ -89,7 +89,7 @@ public final class SshConnector {
         return login(host, routes.resolveRoute(ssh), /* needsNewLogins= */ false);
     }
 
-    private JumpHostSshClient login(String host, List<SshTarget> route, boolean needsNewLogins)
+    JumpHostSshClient login(String host, List<SshTarget> route, boolean needsNewLogins)
             throws NodeUnreachableException {
         // A reconnection never asks, because a run that is changing hosts must not wait for its terminal.
         return loginAlongRoute(new LoginPurpose(host, contactedHosts.add(host), needsNewLogins), host, route);
@@ -188,6 +188,7 @@ public final class SshConnector {
             try {
                 openConnection(node, client, target, jumps, jump.map(JumpHostPool.Lease::connection));
                 authenticate(node, client, target.host(), credentials);
+                client.setKeyFile(credentials.findLastSigningFile());
                 if (credentials.hasUsedSecurityKey()) {
                     client.markSecurityKeyAsUsed();
                 }

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import net.schmizz.sshj.common.Buffer;
@@ -34,6 +35,8 @@ final class SshCredentials {
     private final List<byte[]> configuredKeys = new ArrayList<>();
     private final List<byte[]> certificates;
     private Optional<NodeUnreachableException> lockedKeyError = Optional.empty();
+    private final IdentityHashMap<SshAuthSigner, Path> keyFiles = new IdentityHashMap<>();
+    private volatile Optional<Path> lastSigningFile = Optional.empty();
     private volatile boolean hasUsedSecurityKey;
     private volatile boolean isSignatureMissing;
 
@@ -85,6 +88,11 @@ final class SshCredentials {
         return isSignatureMissing;
     }
 
+    /** Returns the file of the last key whose signature the server has asked for. */
+    Optional<Path> findLastSigningFile() {
+        return lastSigningFile;
+    }
+
     private void addRequiredKey(Path path) throws NodeUnreachableException {
         try {
             addKeyFile(path);
@@ -121,6 +129,7 @@ final class SshCredentials {
             var signer = SshAuthSigner.InMemorySigner.of(
                     files.load(path, target.host().keyPassphrase()));
             configuredKeys.add(signer.publicKey());
+            keyFiles.put(signer, path);
             offerKey(signer, path.toString());
         } catch (IOException e) {
             skipped.add(path + ": " + e.getMessage());
@@ -220,6 +229,7 @@ final class SshCredentials {
             request.putString(signer.sign(data, selectSignatureAlgorithm()));
             isSignatureMissing = false;
             hasSigned = true;
+            lastSigningFile = Optional.ofNullable(keyFiles.get(signer));
             params.getTransport().write(request);
         }
 

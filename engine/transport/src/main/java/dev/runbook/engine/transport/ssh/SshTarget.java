@@ -48,6 +48,31 @@ record SshTarget(
         return host.keys().isEmpty() && (identities.isEmpty() || settings.hasCustomKeys());
     }
 
+    /** Returns this target without an agent, a password or any other key. */
+    SshTarget withOnlyKeys(List<Path> keys) {
+        var login = new HostConnectionConfig.SshConnection(
+                host.address(),
+                host.port(),
+                host.user(),
+                keys,
+                Optional.empty(),
+                Optional.empty(),
+                host.jumps(),
+                host.become(),
+                host.arguments());
+        return new SshTarget(
+                login,
+                List.of(),
+                List.of(),
+                true,
+                Optional.empty(),
+                knownHosts,
+                hostKeyAlias,
+                hashesKnownHosts,
+                allowsPrompt,
+                proxyCommand);
+    }
+
     SshTarget withoutProxy() {
         return new SshTarget(
                 host.withJumpHosts(List.of()),

@@ -16,9 +16,14 @@ public record RaftEntry(ProtobufView message) {
         return message.getLong(3);
     }
 
+    /** Returns whether the entry adds, changes or removes a member. */
+    public boolean isConfigurationChange() {
+        return message.getLong(1) != 0;
+    }
+
     /** Returns the request. A configuration change has none. */
     public WalRequest parseRequest() {
-        return WalRequest.parse(message.getLong(1) == 0 ? message.getBytes(4) : MemorySegment.NULL);
+        return WalRequest.parse(isConfigurationChange() ? MemorySegment.NULL : message.getBytes(4));
     }
 
     public byte[] toByteArray() {

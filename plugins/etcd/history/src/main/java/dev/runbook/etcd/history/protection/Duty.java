@@ -1,33 +1,38 @@
 package dev.runbook.etcd.history.protection;
 
+import com.google.common.collect.Comparators;
 import dev.runbook.etcd.backup.BackupCheckResult;
 import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.backup.catalog.Backup;
 import dev.runbook.etcd.cluster.lineage.ClusterSide;
 import dev.runbook.etcd.cluster.lineage.ObservedMember;
+import dev.runbook.etcd.core.identity.ClusterId;
+import dev.runbook.etcd.history.shipping.BackupNeed;
+import dev.runbook.etcd.history.store.StoredLog;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** The routine work next to shipping. What is due follows from the store, so a restart repeats and skips nothing. */
 public enum Duty {
-    BACKUP(Duration.ofMinutes(5)),
-    VERIFICATION(Duration.ofMinutes(10)),
-    DRILL(Duration.ofHours(1)),
-    PRUNING(Duration.ofHours(1));
-
-    /** Leaves time to replace a damaged backup within an hour. */
-    private static final Duration VERIFICATION_INTERVAL = Duration.ofMinutes(45);
+    /** The shipper adds a longer pause to a backup that does not help. */
+    BACKUP(Duration.ofMinutes(1), Duration.ofMinutes(1)),
+    VERIFICATION(Duration.ZERO, Duration.ofMinutes(5)),
+    DRILL(Duration.ofMinutes(1), Duration.ofHours(1)),
+    PRUNING(Duration.ofHours(1), Duration.ofHours(1));
 
     private final Duration pause;
+    private final Duration longestPause;
 
-    Duty(Duration pause) {
+    Duty(Duration pause, Duration longestPause) {
         this.pause = pause;
+        this.longestPause = longestPause;
     }
 
-    /** Returns the least time between two attempts. */
-    public Duration pause() {
-        return pause;
+    /** Returns the least time from one attempt to the next. After consecutive failures, it doubles from two minutes. */
+    public Duration pauseAfter(int failures) {
+        return failures == 0 ? pause : Comparators.min(longestPause, Duration.ofMinutes(1L << Math.min(failures, 10)));
     }
 
     public boolean isDue(StoreSummary store, ProtectionSettings settings, Instant now) {
@@ -36,17 +41,12 @@ public enum Duty {
                 .filter(base -> settings.find(Setting.IDENTITY).isPresent() && hasAllRecipients(base, settings));
         return switch (this) {
             case BACKUP ->
-                ProtectionVerdict.isOlder(
-                        store.newest()
-                                .filter(newest -> newest.isUsable() && hasAllRecipients(newest, settings))
-                                .map(newest -> newest.name().taken()),
-                        settings.getDuration(Setting.BACKUP_INTERVAL),
-                        now);
+                findBackupNeed(store, Optional.empty(), settings, now).isPresent();
             case VERIFICATION ->
                 readable.isPresent()
                         && ProtectionVerdict.isOlder(
                                 readable.flatMap(Backup::lastCheck).map(BackupCheckResult::at),
-                                VERIFICATION_INTERVAL,
+                                StoredLog.AUDIT_INTERVAL,
                                 now);
             case DRILL ->
                 readable.isPresent()
@@ -65,20 +65,42 @@ public enum Duty {
         return StoreSummary.listRecipients(backup).containsAll(settings.list(Setting.ENCRYPT_TO));
     }
 
-    /** Returns whether a backup now would have other members than the newest one, or the host files that it lacks. */
-    public static boolean isBackupOutdated(StoreSummary store, ClusterSide side) {
+    /** Returns why the service needs a backup. The shipper has further reasons of its own, such as a restore or a gap. */
+    public static Optional<BackupNeed> findBackupNeed(
+            StoreSummary store, Optional<ClusterSide> current, ProtectionSettings settings, Instant now) {
+        var newest = store.newest();
+        if (ProtectionVerdict.isOlder(
+                newest.map(backup -> backup.name().taken()), settings.getDuration(Setting.BACKUP_INTERVAL), now)) {
+            return Optional.of(new BackupNeed(BackupNeed.Kind.SCHEDULE, "it is due"));
+        }
+        if (!newest.orElseThrow().isUsable()) {
+            return Optional.of(new BackupNeed(BackupNeed.Kind.REPAIR, "the newest backup cannot be used"));
+        }
+        if (!hasAllRecipients(newest.get(), settings)) {
+            return Optional.of(new BackupNeed(
+                    BackupNeed.Kind.NEW_SETTINGS_OR_MEMBERS, "the newest backup is encrypted to other keys"));
+        }
+        // After a restore, the cluster has another ID, and the shipper takes the backup that begins its log.
+        return current.filter(side -> side.hasLeader()
+                        && ClusterId.parse(side.clusterId()).equals(newest.get().clusterId()))
+                .flatMap(side -> compareMembers(newest.get(), side));
+    }
+
+    private static Optional<BackupNeed> compareMembers(Backup backup, ClusterSide side) {
         var listed = side.members().stream()
+                .filter(member -> member.leaderId().isPresent())
                 .flatMap(member -> member.memberList().stream())
                 .map(ObservedMember.ListedMember::id)
                 .collect(Collectors.toSet());
-        return store.base()
-                .filter(base -> !listed.isEmpty() && side.hasLeader())
-                .filter(base -> (StoreSummary.countMissingHostFiles(base) > 0
-                                && side.listMissingMembers().isEmpty())
-                        || !listed.equals(base.findSnapshotContent().stream()
-                                .flatMap(snapshot -> snapshot.members().stream())
-                                .map(BackupManifest.Member::id)
-                                .collect(Collectors.toSet())))
-                .isPresent();
+        var saved = backup.findSnapshotContent().stream()
+                .flatMap(snapshot -> snapshot.members().stream())
+                .map(BackupManifest.Member::id)
+                .collect(Collectors.toSet());
+        if (!listed.isEmpty() && !listed.equals(saved)) {
+            return Optional.of(new BackupNeed(BackupNeed.Kind.NEW_SETTINGS_OR_MEMBERS, "the members have changed"));
+        }
+        return Optional.of(new BackupNeed(BackupNeed.Kind.HOST_FILES, "the newest backup lacks the files of a host"))
+                .filter(_ -> StoreSummary.countMissingHostFiles(backup) > 0
+                        && side.listMissingMembers().isEmpty());
     }
 }

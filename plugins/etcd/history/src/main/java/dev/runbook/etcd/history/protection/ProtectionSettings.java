@@ -146,6 +146,13 @@ public record ProtectionSettings(Map<Setting, List<String>> declared) {
                 Optional.empty());
     }
 
+    /** Returns whether pruning with these settings deletes the same objects as with the others. */
+    public boolean prunesLike(ProtectionSettings others) {
+        return findStore().equals(others.findStore())
+                && toRetentionPolicy().equals(others.toRetentionPolicy())
+                && getDuration(Setting.KEEP_LOG).equals(others.getDuration(Setting.KEEP_LOG));
+    }
+
     /** Returns the lines of the YAML mapping, with the defaults. */
     public List<String> formatLines() {
         var lines = new ArrayList<String>();

@@ -8,6 +8,7 @@ import dev.runbook.etcd.history.metrics.BackupMetrics;
 import dev.runbook.etcd.history.select.ClusterBackups;
 import dev.runbook.etcd.history.select.RecoverablePoints;
 import dev.runbook.etcd.history.store.BackupAccess;
+import dev.runbook.etcd.history.store.MetadataCache;
 import dev.runbook.etcd.history.store.StoreSource;
 import java.io.IOException;
 import java.time.Instant;
@@ -32,16 +33,26 @@ public record ProtectionStatus(RecoverablePoints points, ProtectionVerdict verdi
     public static ProtectionStatus read(BackupAccess access, String url, ProtectionSettings settings, Instant now)
             throws IOException {
         try (var source = access.openSource(url, now)) {
-            return read(source, readCluster(source), settings, 256 << 10);
+            return read(source, new MetadataCache(), settings);
         }
+    }
+
+    /** Like {@link #read(BackupAccess, String, ProtectionSettings, Instant)}, for the service, which does so every minute. */
+    public static ProtectionStatus read(StoreSource source, MetadataCache cache, ProtectionSettings settings)
+            throws IOException {
+        return read(source, readCluster(source, cache), settings, 256 << 10);
     }
 
     /** Returns the backups in the directory of one cluster, which need not exist. */
     public static ClusterBackups readCluster(StoreSource source) throws IOException {
+        return readCluster(source, new MetadataCache());
+    }
+
+    private static ClusterBackups readCluster(StoreSource source, MetadataCache cache) throws IOException {
         var store = source.store();
         List<ClusterBackups> clusters;
         try {
-            clusters = source.readCatalog().clusters();
+            clusters = source.readCatalog(cache).clusters();
         } catch (BackupStoreException e) {
             if (e.kind() != BackupStoreException.FailureKind.MISSING
                     || store.url().startsWith("s3://")) {

@@ -18,6 +18,8 @@ public record ProtectionVerdict(StoreSummary store, Optional<Risk> risk) {
     /** The problem code that accepts a drill whose API server could not read some objects. */
     private static final String UNREADABLE_OBJECTS = "trial-found-errors";
 
+    private static final Duration MAX_CHECK_AGE = Duration.ofHours(1);
+
     public enum State {
         PROTECTED,
         AT_RISK,
@@ -38,6 +40,7 @@ public record ProtectionVerdict(StoreSummary store, Optional<Risk> risk) {
         HOST_FILES_MISSING,
         DRILL_FAILED,
         DRILL_OVERDUE,
+        CHECK_OVERDUE,
         OBJECTS_UNREADABLE
     }
 
@@ -107,6 +110,13 @@ public record ProtectionVerdict(StoreSummary store, Optional<Risk> risk) {
                                 drill.map(BackupCheckResult::at),
                                 settings.getDuration(Setting.DRILL_INTERVAL).multipliedBy(2),
                                 now));
+            // Only a service with its own key verifies. If that fails without a result, damage would go unnoticed.
+            case CHECK_OVERDUE ->
+                Optional.of("no backup has passed a check in the last hour")
+                        .filter(_ -> settings.find(Setting.IDENTITY).isPresent()
+                                && store.checks().stream()
+                                        .filter(BackupCheckResult::passed)
+                                        .allMatch(check -> isOlder(Optional.of(check.at()), MAX_CHECK_AGE, now)));
             case OBJECTS_UNREADABLE ->
                 drill.flatMap(BackupCheckResult::trial)
                         .filter(trial -> trial == BackupCheckResult.TrialResult.FOUND_ERRORS

@@ -8,7 +8,10 @@ public record ServiceLayout(String cluster) {
     /** The file in the runtime directory that has one line for each failing duty. */
     public static final String PROBLEMS = "problems";
 
-    /** Exists once the service ships the log, and the store has a backup with the present keys. */
+    /** Has those lines of {@link #PROBLEMS} that keep the service from becoming {@link #READY}. */
+    public static final String OBSTACLES = "obstacles";
+
+    /** Exists while the service ships the log, and the store has a backup with the present keys. */
     public static final String READY = "ready";
 
     /** Asks for a drill. Unless the file is empty, it is the recovery file, and the drill uses no other key. */

@@ -3,6 +3,8 @@ package dev.runbook.etcd.history.protection;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.engine.formats.text.Durations;
 import dev.runbook.etcd.backup.BackupCheckResult.TrialResult;
+import dev.runbook.etcd.backup.catalog.Backup;
+import dev.runbook.etcd.backup.store.BackupStoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -69,23 +71,47 @@ public record VerdictFormatter(ProtectionVerdict verdict, String store) {
         }
     }
 
+    /** Returns the fix for a store without a backup. */
+    public static String adviseProtection(String store) {
+        return "run "
+                + SuggestedCommand.of("protect", "USER@HOST", "--to", store).inBackticks();
+    }
+
     public Optional<String> findFix() {
-        var protect = SuggestedCommand.of("protect", "USER@HOST", "--to", store).inBackticks();
+        var layout = ServiceLayout.ofStore(store);
         var drill = SuggestedCommand.of("backups", "verify", "--drill", store)
                 .withInventory()
                 .inBackticks();
-        var service = "on the machine that protects the cluster, `systemctl status "
-                + ServiceLayout.ofStore(store).name()
-                + "` shows whether the service runs, and why it has not repaired this";
+        // A restart ends the pause between backups. A backup by root could leave files that the service cannot read.
+        var backUp = "run `systemctl restart " + layout.name()
+                + "` on the machine that protects the cluster, which makes the service take a new backup now";
+        var repeat = SuggestedCommand.of("protect")
+                .withInventories(List.of(layout.inventory().toString()))
+                .format(SuggestedCommand.Invocation.NONE);
         return verdict.risk().map(risk -> switch (risk.cause()) {
             case STORE_UNCLEAR ->
-                SuggestedCommand.of("backups", "list", store).inBackticks() + " shows the state of each backup";
+                verdict.store()
+                        .newest()
+                        .flatMap(Backup::readFailure)
+                        .map(BackupStoreException::hint)
+                        .orElseGet(() -> "run "
+                                + SuggestedCommand.of("doctor").withInventory().inBackticks()
+                                + ", which shows the evidence, and how to keep either side");
             case DATA_LOST ->
                 String.join("; ", verdict.store().loss().orElseThrow().listChoices());
-            case NO_BACKUP, NOT_ENCRYPTED, NO_LOG -> "run " + protect + ". If you have done that: " + service;
-            case BACKUP_DAMAGED, LOG_HAS_GAP, KEYS_MISSING, TOO_OLD -> service;
-            case HOST_FILES_MISSING -> "bring those hosts back. If the cluster has other hosts now, run " + protect;
+            case NO_BACKUP, NOT_ENCRYPTED, NO_LOG -> adviseProtection(store);
+            case BACKUP_DAMAGED, LOG_HAS_GAP, KEYS_MISSING -> backUp;
+            case TOO_OLD ->
+                "run `" + repeat
+                        + "` on the machine that protects the cluster. It starts the service, or names the host or the store at fault";
+            case HOST_FILES_MISSING ->
+                "bring those hosts back, or " + adviseProtection(store) + " if the cluster has other hosts now";
             case DRILL_FAILED, DRILL_OVERDUE -> "run " + drill;
+            case CHECK_OVERDUE ->
+                "run "
+                        + SuggestedCommand.of("backups", "verify", store)
+                                .withInventory()
+                                .inBackticks();
             case OBJECTS_UNREADABLE ->
                 "repair the objects that " + drill + " names, or add trial-found-errors to the setting `allow`";
         });

@@ -43,6 +43,9 @@ public final class RecoverablePoints {
     /** Begins the name of an empty object, which records that the cluster has overwritten the last shipped entry of a history. */
     private static final String DIVERGED = LogPiece.DIRECTORY + "diverged-";
 
+    /** Begins the name of an empty object, which records that a check has found a piece to be unusable. */
+    private static final String DAMAGED = LogPiece.DIRECTORY + "damaged-";
+
     /**
      * The writes that the log has after a backup.
      *
@@ -119,6 +122,11 @@ public final class RecoverablePoints {
     /** Returns the marker that makes {@link #findMissingKeys} report a time until the next complete backup with host files. */
     public static String nameMissingKeys(Instant since) {
         return MISSING_KEYS + since.getEpochSecond();
+    }
+
+    /** Returns the marker of an unusable piece. Only reports use that marker, because a restore reads the piece anyway. */
+    public static String nameDamage(LogPiece piece) {
+        return DAMAGED + piece.time().toEpochMilli() + "-" + piece.hash();
     }
 
     public boolean hasDiverged(History history) {
@@ -398,6 +406,11 @@ public final class RecoverablePoints {
         return listPiecesOf(backup).stream()
                 .filter(piece -> piece.end().index() >= first)
                 .toList();
+    }
+
+    /** Returns the pieces that a restore of the latest write needs. */
+    public List<LogPiece> listPiecesOfLatest() {
+        return findNewestBase().map(this::listNeededPieces).orElse(List.of());
     }
 
     /** Returns the pieces on which the periods rest, with the newest first. */

@@ -19,7 +19,6 @@ import dev.runbook.etcd.backup.catalog.BackupException;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.gather.ClusterFactCollector;
 import dev.runbook.etcd.cluster.lineage.ClusterRecord;
-import dev.runbook.etcd.cluster.lineage.CurrentCluster;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.cluster.model.KubeadmFiles;
 import dev.runbook.etcd.cluster.planning.MemberDiagnostics;
@@ -39,10 +38,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
 /** The cluster on the hosts of an inventory. */
-public final class InventoryCluster implements ShippedCluster {
+public final class InventoryCluster implements ShippedCluster, AutoCloseable {
     private static final Duration DEADLINE = Duration.ofSeconds(30);
 
     /** Plans the runbook that takes a backup. */
@@ -52,8 +52,16 @@ public final class InventoryCluster implements ShippedCluster {
         PlanResult.PreparedPlan plan() throws IOException;
     }
 
-    private final NodeSet fleet;
-    private final Map<String, List<String>> groups;
+    /**
+     * Two connections to each host. A shell answers one query at a time, so an examination would otherwise delay the log.
+     *
+     * @param readers the connections that read the log
+     */
+    public record Hosts(NodeSet fleet, NodeSet readers, Map<String, List<String>> groups) {}
+
+    private volatile NodeSet fleet;
+    private volatile NodeSet readers;
+    private volatile Map<String, List<String>> groups;
     private final BackupPlanner planner;
     private final ShippingTarget target;
     private final Clock clock;
@@ -63,40 +71,63 @@ public final class InventoryCluster implements ShippedCluster {
     /** The reason why each unreachable host was last unreachable. */
     private final Map<String, NodeUnreachableException> failures = new ConcurrentHashMap<>();
 
-    private boolean hasFoundMember;
+    private final AtomicLong examinations = new AtomicLong();
+    private long lastExamination;
+    private volatile boolean hasFoundMember;
 
-    public InventoryCluster(
-            NodeSet fleet,
-            Map<String, List<String>> groups,
-            BackupPlanner planner,
-            ShippingTarget target,
-            Clock clock) {
-        this.fleet = fleet;
-        this.groups = groups;
+    /** Creates a cluster that owns the connections. */
+    public InventoryCluster(Hosts hosts, BackupPlanner planner, ShippingTarget target, Clock clock) {
+        fleet = hosts.fleet();
+        readers = hosts.readers();
+        groups = hosts.groups();
         this.planner = planner;
         this.target = target;
         this.clock = clock;
         facts = new ClusterFacts(new LinkedHashMap<>(), groups);
     }
 
+    /** Takes over the connections to further hosts. The groups replace the earlier ones. */
+    public synchronized void addHosts(Hosts added) {
+        groups = added.groups();
+        readers = join(readers, added.readers());
+        fleet = join(fleet, added.fleet());
+    }
+
+    private static NodeSet join(NodeSet first, NodeSet second) {
+        var nodes = new LinkedHashMap<>(first.nodes());
+        nodes.putAll(second.nodes());
+        return new NodeSet(nodes);
+    }
+
+    /** Examinations run at the same time, because each waits for a frozen host, and a round must not wait twice. */
     @Override
-    public synchronized Examination examine() throws IOException {
+    public Examination examine() throws IOException {
+        long number = examinations.incrementAndGet();
         // The files are read first, so that a change during the examination causes another one.
-        watched = readWatchedFiles();
-        var reachable = fleet.select(
-                host -> watched.getOrDefault(host, Optional.empty()).isPresent());
+        var files = readWatchedFiles();
+        var reachable =
+                fleet.select(host -> files.getOrDefault(host, Optional.empty()).isPresent());
         requireNoSudoLog(reachable);
-        facts = ClusterFactCollector.collectFacts(reachable, groups, clock).facts();
+        var found = ClusterFactCollector.collectFacts(reachable, groups, clock).facts();
+        synchronized (this) {
+            watched = watched.isEmpty() ? files : watched;
+            if (number > lastExamination) {
+                lastExamination = number;
+                facts = found;
+            }
+        }
         var members = new HashMap<String, Member>();
         var keys = new HashSet<String>();
-        for (var host : facts.hosts().values()) {
-            var node = fleet.node(host.host());
+        for (var host : found.hosts().values()) {
+            var node = readers.node(host.host());
             host.member()
                     .ifPresent(member -> members.put(host.host(), new Member(node, member.access(), member.walPath())));
             readChecksums(host.host(), listKeyFiles(host.host())).ifPresent(keys::addAll);
         }
-        hasFoundMember |= !members.isEmpty();
-        var answer = facts.findCurrent();
+        if (!members.isEmpty()) {
+            hasFoundMember = true;
+        }
+        var answer = found.findCurrent();
         if (answer.listServing().isEmpty()) {
             throw explainOutage();
         }
@@ -142,9 +173,14 @@ public final class InventoryCluster implements ShippedCluster {
         return groups.getOrDefault("etcd", List.copyOf(fleet.nodes().keySet()));
     }
 
-    /** Returns the answer of the last examination. */
-    public CurrentCluster findLastAnswer() {
-        return facts.findCurrent();
+    /** Returns the facts of the hosts that were reachable in the last examination. */
+    public ClusterFacts findLastFacts() {
+        return facts;
+    }
+
+    /** Returns why a host was unreachable at the last attempt. */
+    public Optional<String> findFailure(String host) {
+        return Optional.ofNullable(failures.get(host)).map(failure -> failure.formatMessageWithoutHost(host));
     }
 
     /** Throws if sudo would record the log on every member's host. Those members would only seem to be down. */
@@ -166,7 +202,10 @@ public final class InventoryCluster implements ShippedCluster {
 
     @Override
     public boolean hasChanged() {
-        return !readWatchedFiles().equals(watched);
+        var earlier = watched;
+        var files = readWatchedFiles();
+        watched = files;
+        return !files.equals(earlier);
     }
 
     /** The manifest of the API server shows when encryption is turned on. */
@@ -257,5 +296,11 @@ public final class InventoryCluster implements ShippedCluster {
     @Override
     public List<WriteAheadLog> readArchive(ClusterId clusterId, long index) {
         return new ArchiveReader(ClusterArchive.list(fleet, facts)).readCommittedEntries(clusterId, index);
+    }
+
+    @Override
+    public void close() {
+        readers.close();
+        fleet.close();
     }
 }

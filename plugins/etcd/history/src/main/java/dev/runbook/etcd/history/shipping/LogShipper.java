@@ -14,7 +14,6 @@ import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
 import dev.runbook.etcd.cluster.lineage.ClusterSide;
 import dev.runbook.etcd.cluster.lineage.CurrentCluster;
-import dev.runbook.etcd.core.history.LogClock;
 import dev.runbook.etcd.core.identity.ClusterId;
 import dev.runbook.etcd.core.wal.LogGapException;
 import dev.runbook.etcd.history.select.LogPiece;
@@ -26,6 +25,7 @@ import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -33,8 +33,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.commons.io.function.IOFunction;
 import org.apache.commons.io.function.IORunnable;
+import org.apache.commons.io.function.IOSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,8 +46,10 @@ import org.jspecify.annotations.Nullable;
  * any failure or pause, the shipper continues the last piece in the store, whoever has written that piece. Several
  * shippers therefore need no election, and cannot extend one history in two directions.
  *
- * <p>A round lists nothing. The slow work runs on another thread, so that it delays no round: the hourly piece, the
- * check of the store, and the backups that do not begin a history. Only one thread may run the rounds.
+ * <p>A round lists nothing. The slow work runs on other threads, so that it delays no round: the hourly piece, the
+ * checks of the store, and the backups that do not begin a history. Only one thread may run the rounds.
+ *
+ * <p>Every backup is decided and taken under the lock of this object, so two threads never take one for the same reason.
  */
 public final class LogShipper implements AutoCloseable {
     public static final Duration ROUND_INTERVAL = Duration.ofSeconds(5);
@@ -54,10 +60,11 @@ public final class LogShipper implements AutoCloseable {
     /** After a longer pause, the cluster may have been replaced, and another shipper may have gone further. */
     private static final Duration MAX_PAUSE = Duration.ofSeconds(45);
 
-    /** The pause doubles while backups do not help, so that a persistent fault cannot fill the store. */
-    private static final Duration MIN_BACKUP_PAUSE = Duration.ofSeconds(10);
+    /** After this time without a status, another member takes over. A frozen host would otherwise block a round for 20 s. */
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
-    private static final Duration MAX_BACKUP_PAUSE = Duration.ofHours(1);
+    private static final Duration CHECK_RETRY_PAUSE = Duration.ofSeconds(30);
+    private static final Duration AUDIT_RETRY_PAUSE = Duration.ofMinutes(5);
 
     private final ShippedCluster cluster;
     private final ShippingTarget target;
@@ -65,7 +72,10 @@ public final class LogShipper implements AutoCloseable {
     private final Executor background;
     private final Consumer<String> notes;
 
-    private @Nullable MemberSession session;
+    private final BackupPacing pacing = new BackupPacing();
+    private final AtomicBoolean isCheckDue = new AtomicBoolean();
+
+    private volatile @Nullable MemberSession session;
     private Instant lastRound = Instant.EPOCH;
     private Instant lastWatch = Instant.EPOCH;
     private Instant lastMerge = Instant.EPOCH;
@@ -73,21 +83,23 @@ public final class LogShipper implements AutoCloseable {
     private String lastFailure = "";
     private CompletableFuture<Void> maintenance = CompletableFuture.completedFuture(null);
 
+    private CompletableFuture<Void> audit = CompletableFuture.completedFuture(null);
+
     private volatile String lastNote = "";
-    private volatile boolean isCheckDue;
+    private volatile Instant lastFailedCheck = Instant.EPOCH;
+    private volatile Instant lastFailedAudit = Instant.EPOCH;
+    private volatile long lastAuditNumber = -1;
+    private volatile @Nullable Examination lastExamination;
 
     /** The session that the background thread has found to be reading the wrong cluster or extending the wrong history. */
     private volatile @Nullable MemberSession outdated;
 
     private volatile Set<String> backedUpKeys = Set.of();
-    private volatile Instant lastBackup = Instant.EPOCH;
-    private volatile Duration backupPause = Duration.ZERO;
-    private volatile Optional<String> backupFailure = Optional.empty();
 
     /**
      * Creates a shipper.
      *
-     * @param background runs one task at a time, in order
+     * @param background must be able to run two tasks at once, or else the audit of the log delays the other checks
      * @param notes receives a line for each change of the state, from either thread
      */
     public LogShipper(
@@ -106,24 +118,20 @@ public final class LogShipper implements AutoCloseable {
      * @throws DataLossException if a backup of the cluster shows that it has lost data, or that it was replaced
      */
     public boolean runRound() throws BackupException, DataLossException {
-        if (maintenance.isDone()) {
-            // This passes on an internal error of the background thread.
-            maintenance.join();
-        }
+        // This passes on an internal error of a background thread.
+        Stream.of(maintenance, audit).filter(CompletableFuture::isDone).forEach(CompletableFuture::join);
         var current = session;
         try {
             if (current != null && !current.equals(outdated) && !hasPassed(lastRound, MAX_PAUSE)) {
-                current.shipRound(/* isFirst= */ false);
+                current = continueSession(current);
             } else {
                 endSession();
                 current = connect();
                 session = current;
                 requireNoLoss(readStore(), current.appender().published().history());
                 lastMerge = clock.instant();
-                isCheckDue = true;
-                note("Shipping the log of " + current.host() + " to "
-                        + target.store().url() + " from revision "
-                        + current.appender().published().revision() + ".");
+                isCheckDue.set(true);
+                noteStart(current);
             }
             lastRound = clock.instant();
             startMaintenance(current);
@@ -139,19 +147,62 @@ public final class LogShipper implements AutoCloseable {
         }
     }
 
+    private void noteStart(MemberSession started) {
+        note("Shipping the log of " + started.host() + " to " + target.store().url() + " from revision "
+                + started.appender().published().revision() + ".");
+    }
+
+    /** Ships a round, and returns the session that has done so. A change of the member needs no examination, which would wait for the frozen host. */
+    private MemberSession continueSession(MemberSession current)
+            throws IOException, NodeUnreachableException, MemberUnreachableException {
+        var found = lastExamination;
+        if (found != null && !current.isResponding(RESPONSE_TIMEOUT)) {
+            var end = current.appender().published();
+            var others = listSources(found.answer(), end.history().clusterId());
+            others.remove(current.host());
+            try {
+                var next = openSession(found, others, end);
+                failedHost = current.host();
+                endSession();
+                session = next;
+                isCheckDue.set(true);
+                note("The member on " + current.host() + " is not responding.");
+                noteStart(next);
+                return next;
+            } catch (IOException _) {
+                // The member may only be slow. Otherwise, its round fails, and the next one examines the cluster.
+            }
+        }
+        current.shipRound(/* isFirst= */ false);
+        return current;
+    }
+
+    private Examination examine() throws IOException {
+        var found = cluster.examine();
+        lastExamination = found;
+        return found;
+    }
+
     /** Returns why {@link #runRound} last returned false. */
     public String lastFailure() {
         return lastFailure;
     }
 
-    /** Takes a backup, unless a run is active or a backup has just been taken. Any thread may call this method. */
-    public void takeBackup(String reason) throws IOException {
-        try {
-            backUp(reason, cluster.examine());
-        } finally {
-            // The examination has hidden any change of the hosts from the next watch.
-            isCheckDue = true;
-        }
+    /**
+     * Takes a backup for a caller's own need. Throws if a run is active, or if that need has just caused a backup. Any thread
+     * may call this method.
+     *
+     * @param rule decides again, with a new reading of the store, once no other backup is in progress
+     */
+    public void takeBackup(BackupNeed need, IOFunction<CurrentCluster, Optional<BackupNeed>> rule) throws IOException {
+        pacing.requireTurn(need, clock.instant());
+        var found = examine();
+        backUpIfNeeded(found, () -> rule.apply(found.answer()));
+    }
+
+    /** Makes one of the next rounds compare the store with the shipped log, and repair a gap. Any thread may call this method. */
+    public void requestCheck() {
+        isCheckDue.set(true);
     }
 
     /** A clock that has been set back counts too. */
@@ -160,7 +211,7 @@ public final class LogShipper implements AutoCloseable {
     }
 
     private MemberSession connect() throws IOException {
-        var found = cluster.examine();
+        var found = examine();
         if (found.answer().listServing().isEmpty()) {
             throw new IOException("no reachable member has a leader");
         }
@@ -190,7 +241,7 @@ public final class LogShipper implements AutoCloseable {
             throw new IOException(answer.describe() + (answer.isUnknown() ? "" : ", but it has no reachable leader")
                     + ". Run " + SuggestedCommand.of("doctor").withInventory().inBackticks());
         }
-        var base = takeBase(reason, found, log, side);
+        var base = takeBase(new BackupNeed(BackupNeed.Kind.NEW_HISTORY, reason), found, side);
         requireNoSuccessor(readStore(), base.clusterId());
         var taken = base.name().taken();
         return openSession(
@@ -204,17 +255,15 @@ public final class LogShipper implements AutoCloseable {
     }
 
     /** Takes the backup that begins a history. Its snapshot is enough, because the check of the store retries the host files. */
-    private Backup takeBase(String reason, Examination found, StoredLog log, ClusterSide side) throws IOException {
+    private synchronized Backup takeBase(BackupNeed need, Examination found, ClusterSide side) throws IOException {
+        requireTurn(need);
+        var log = readStore();
         var earlier =
                 log.points().cluster().listDated().stream().map(Backup::name).toList();
-        var previousAttempt = lastBackup;
         IOException failure = null;
         try {
-            backUp(reason, found);
+            backUp(need, found);
         } catch (IOException e) {
-            if (lastBackup.equals(previousAttempt)) {
-                throw e;
-            }
             failure = e;
         }
         var base = readStore().points().cluster().listDated().stream()
@@ -380,27 +429,43 @@ public final class LogShipper implements AutoCloseable {
         }
     }
 
-    private synchronized void backUp(String reason, Examination found) throws IOException {
-        var run = cluster.findActiveRun();
-        if (run.isPresent() || !hasPassed(lastBackup, backupPause)) {
-            throw new IOException("a backup is needed because " + reason + ", and waits "
-                    + run.map(id -> "for run " + id).orElse("until " + LogClock.format(lastBackup.plus(backupPause)))
-                    + backupFailure
-                            .map(cause -> ". The last one has failed: " + cause)
-                            .orElse(""));
+    private synchronized void backUpIfNeeded(Examination found, IOSupplier<Optional<BackupNeed>> rule)
+            throws IOException {
+        var need = rule.get();
+        if (need.isPresent()) {
+            requireTurn(need.get());
+            backUp(need.get(), found);
         }
-        note("Taking a backup, because " + reason + ".");
+    }
+
+    private void requireTurn(BackupNeed need) throws IOException {
+        var run = cluster.findActiveRun();
+        if (run.isPresent()) {
+            throw pacing.explainWait(need, "for run " + run.get());
+        }
+        pacing.requireTurn(need, clock.instant());
+    }
+
+    private void backUp(BackupNeed need, Examination found) throws IOException {
+        note("Taking a backup, because " + need.reason() + ".");
+        var start = clock.instant();
         try {
             cluster.backUp();
             backedUpKeys = found.keyChecksums();
-            backupFailure = Optional.empty();
+            pacing.record(need.kind(), start, clock.instant(), /* hasStored= */ true, Optional.empty());
         } catch (IOException e) {
-            backupFailure = Optional.of(describe(e));
+            pacing.record(need.kind(), start, clock.instant(), hasBackupSince(start), Optional.of(describe(e)));
             throw e;
-        } finally {
-            lastBackup = clock.instant();
-            backupPause = Duration.ofSeconds(Math.clamp(
-                    2 * backupPause.toSeconds(), MIN_BACKUP_PAUSE.toSeconds(), MAX_BACKUP_PAUSE.toSeconds()));
+        }
+    }
+
+    /** Counts incomplete backups too, because they take space. */
+    private boolean hasBackupSince(Instant start) {
+        try {
+            return readStore().points().cluster().listDated().stream()
+                    .anyMatch(backup -> !backup.name().taken().isBefore(start.truncatedTo(ChronoUnit.SECONDS)));
+        } catch (IOException _) {
+            return false;
         }
     }
 
@@ -408,21 +473,49 @@ public final class LogShipper implements AutoCloseable {
         if (hasPassed(lastMerge, MERGE_INTERVAL)) {
             lastMerge = clock.instant();
             runInBackground(current.appender().takeMergedPiece());
-            runInBackground(() -> isCheckDue = true);
+        }
+        if (audit.isDone()
+                && StoredLog.findAuditNumber(clock.instant()) != lastAuditNumber
+                && hasPassed(lastFailedAudit, AUDIT_RETRY_PAUSE)) {
+            audit = CompletableFuture.runAsync(this::auditLog, background);
+        }
+        if (current.takeMemberChange()) {
+            isCheckDue.set(true);
         }
         if (maintenance.isDone() && hasPassed(lastWatch, WATCH_INTERVAL)) {
             lastWatch = clock.instant();
             var end = current.appender().published();
-            runInBackground(() -> {
-                if ((isCheckDue
-                                && hasPassed(lastBackup, backupPause)
-                                && cluster.findActiveRun().isEmpty())
-                        || cluster.hasChanged()) {
-                    isCheckDue = true;
-                    check(current, end);
-                    isCheckDue = false;
-                }
-            });
+            runInBackground(() -> watch(current, end));
+        }
+    }
+
+    private void auditLog() {
+        var now = clock.instant();
+        try {
+            var log = new StoreSource(target.store(), Optional.empty(), now).readOwnLog();
+            log.audit(target.store(), target.toAllowedSigners());
+            log.describeFailures().forEach(failure -> note("warning: " + failure + "."));
+            lastAuditNumber = StoredLog.findAuditNumber(now);
+        } catch (IOException e) {
+            lastFailedAudit = clock.instant();
+            note("warning: the log cannot be read back: " + describe(e) + ".");
+        }
+        isCheckDue.set(true);
+    }
+
+    private void watch(MemberSession current, LogAppender.End end) throws IOException {
+        if (cluster.hasChanged()
+                || (isCheckDue.get()
+                        && hasPassed(lastFailedCheck, CHECK_RETRY_PAUSE)
+                        && cluster.findActiveRun().isEmpty())) {
+            isCheckDue.set(false);
+            try {
+                check(current, end);
+            } catch (IOException e) {
+                isCheckDue.set(true);
+                lastFailedCheck = clock.instant();
+                throw e;
+            }
         }
     }
 
@@ -440,7 +533,7 @@ public final class LogShipper implements AutoCloseable {
 
     /** Checks that the right cluster is being shipped, and that the store can restore what has been shipped. */
     private void check(MemberSession current, LogAppender.End end) throws IOException {
-        var found = cluster.examine();
+        var found = examine();
         StoredLog log;
         try {
             log = readStore();
@@ -461,28 +554,35 @@ public final class LogShipper implements AutoCloseable {
             outdated = current;
             return;
         }
-        log.checkNewestPieces(target.store(), StoredLog.CHECKED_BYTES);
-        log.describeFailures().forEach(failure -> note("warning: " + failure + "."));
-        var reason = log.points()
-                .findReasonForBackup(end.history().clusterId(), end.position().index());
-        boolean lacksKey = lacksKey(log, found.keyChecksums());
-        if (reason.isEmpty() && !lacksKey) {
-            backupPause = Duration.ZERO;
+        var need = findNeed(log, end, found);
+        if (need.isEmpty()) {
+            pacing.forget(BackupNeed.Kind.NEW_HISTORY);
             return;
         }
+        // The backup may fail, wait or take long. Shipping continues, so the pieces alone would keep the alert quiet.
+        if (need.get().kind() == BackupNeed.Kind.NEW_KEYS
+                && log.points().findMissingKeys().isEmpty()) {
+            log.putMarker(target.store(), RecoverablePoints.nameMissingKeys(clock.instant()));
+        }
         try {
-            backUp(reason.orElse("the newest backup lacks a CA or an encryption key of the hosts"), found);
+            // A later session has its own check, and may have begun another history.
+            backUpIfNeeded(found, () -> current.equals(session) ? findNeed(readStore(), end, found) : Optional.empty());
             requireNoSuccessor(readStore(), end.history().clusterId());
         } catch (DataLossException replaced) {
             // The next round reports this, and ends the command.
             outdated = current;
-        } catch (IOException e) {
-            // Shipping continues, so the pieces alone would keep the alert quiet.
-            if (lacksKey && log.points().findMissingKeys().isEmpty()) {
-                log.putMarker(target.store(), RecoverablePoints.nameMissingKeys(clock.instant()));
-            }
-            throw e;
         }
+    }
+
+    private Optional<BackupNeed> findNeed(StoredLog log, LogAppender.End end, Examination found) throws IOException {
+        if (lacksKey(log, found.keyChecksums())) {
+            return Optional.of(new BackupNeed(
+                    BackupNeed.Kind.NEW_KEYS, "the newest backup lacks a CA or an encryption key of the hosts"));
+        }
+        // The audit has read the pieces, and has marked the damaged ones.
+        return log.checkNewestPieces(target.store(), 0)
+                .findReasonForBackup(end.history().clusterId(), end.position().index())
+                .map(reason -> new BackupNeed(BackupNeed.Kind.REPAIR, reason));
     }
 
     private boolean lacksKey(StoredLog log, Set<String> keys) {

@@ -24,6 +24,7 @@ final class MemberSession implements AutoCloseable {
     private final RemoteWalFollower follower;
     private final EtcdMemberClient client;
     private final RecentWrites recentWrites = new RecentWrites();
+    private boolean hasMemberChange;
 
     MemberSession(ShippingTarget target, ShippedCluster.Member member, LogAppender.End end, Clock clock)
             throws NodeUnreachableException, MemberUnreachableException {
@@ -46,6 +47,22 @@ final class MemberSession implements AutoCloseable {
         return appender;
     }
 
+    /** Returns whether the members have changed since the last call. */
+    boolean takeMemberChange() {
+        boolean result = hasMemberChange;
+        hasMemberChange = false;
+        return result;
+    }
+
+    boolean isResponding(Duration timeout) {
+        try {
+            client.readStatus(timeout);
+            return true;
+        } catch (MemberUnreachableException _) {
+            return false;
+        }
+    }
+
     /** Ships every write that was acknowledged before this call. */
     void shipRound(boolean isFirst) throws IOException, NodeUnreachableException, MemberUnreachableException {
         var time = clock.instant();
@@ -62,6 +79,7 @@ final class MemberSession implements AutoCloseable {
         boolean hasLaterEntries = follower.readTo(status, entry -> {
             appender.append(entry);
             recentWrites.add(entry);
+            hasMemberChange |= entry.isConfigurationChange();
         });
         if (isFirst
                 || appender.hasNewEntries()

@@ -27,7 +27,7 @@ public interface ShippedCluster {
     /** Throws a {@code BackupException} if no later attempt can read the log either. */
     Examination examine() throws IOException;
 
-    /** Returns whether a key, a cluster record or the set of reachable hosts has changed since the last examination. */
+    /** Returns whether a key, a cluster record or the set of reachable hosts has changed since the last call, or else since the first examination. */
     boolean hasChanged();
 
     /** Returns a run that is executing on the hosts. */

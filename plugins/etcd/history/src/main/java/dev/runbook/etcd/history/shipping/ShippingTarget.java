@@ -23,12 +23,14 @@ import java.util.Optional;
 public record ShippingTarget(BackupStore store, List<String> recipients, Optional<SshSigner> signer) {
     /** Returns the lists of host files in the backups, newest first. If the log is signed, they must have the same signer. */
     List<BackupManifest.Files> listHostFiles(Instant now) throws IOException {
-        var signers =
-                signer.isPresent() ? Optional.of(signer.get().toAllowedSigners()) : Optional.<AllowedSigners>empty();
-        return new StoreSource(store, signers, now)
+        return new StoreSource(store, toAllowedSigners(), now)
                 .readOwnCluster().listDated().stream()
                         .flatMap(backup -> backup.listHostFiles().stream())
                         .toList();
+    }
+
+    Optional<AllowedSigners> toAllowedSigners() throws IOException {
+        return signer.isPresent() ? Optional.of(signer.get().toAllowedSigners()) : Optional.empty();
     }
 
     /** Throws if the log would be protected less than the backups next to it, which are given newest first. */

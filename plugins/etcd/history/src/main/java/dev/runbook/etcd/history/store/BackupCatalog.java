@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,11 +46,12 @@ public final class BackupCatalog {
      *     the directory of another cluster. A user who selects a backup by its name has named the cluster too.
      */
     static BackupCatalog read(StoreSource source, BackupListing listing, boolean checksDirectory) throws IOException {
-        return new BackupCatalog(source, listing, Integer.MAX_VALUE, checksDirectory);
+        return new BackupCatalog(source, listing, Integer.MAX_VALUE, checksDirectory, new MetadataCache());
     }
 
     /** Reads only the given number of the newest backups. */
-    BackupCatalog(StoreSource source, BackupListing listing, int limit, boolean checksDirectory) throws IOException {
+    BackupCatalog(StoreSource source, BackupListing listing, int limit, boolean checksDirectory, MetadataCache cache)
+            throws IOException {
         this.source = source;
         this.checksDirectory = checksDirectory;
         var entries = listing.backups().keySet().stream().limit(limit).toList();
@@ -61,8 +63,15 @@ public final class BackupCatalog {
                 .map(BackupStoreObject::stored)
                 .distinct()
                 .toList();
-        failures = ObjectRequests.run(
-                metadata, object -> contents.put(object, BackupFetcher.readMetadataObject(source.store(), object)));
+        // Damage need not change the listing, and the manifests of the newest backup decide what can be restored.
+        var reusable = new HashSet<>(metadata);
+        entries.stream()
+                .limit(1)
+                .flatMap(newest -> listing.getObjects(newest).stream())
+                .filter(object -> object.role() != ObjectType.CHECK)
+                .forEach(object -> reusable.remove(object.stored()));
+        cache.retainOnly(reusable);
+        failures = ObjectRequests.run(metadata, object -> contents.put(object, cache.read(source.store(), object)));
         var futureDated = listing.findFutureDated(source.now());
         var byCluster = new HashMap<String, List<Backup>>();
         for (var entry : entries) {

@@ -65,7 +65,8 @@ public record BackupFinder(StoreSource source, SideEvidence evidence) {
                             + clusters.stream().limit(10).collect(Collectors.joining(", ")),
                     "append the directory of one cluster to the store URL");
         }
-        var catalog = new BackupCatalog(source, listing, needsOne ? 1 : 0, /* checksDirectory= */ true);
+        var catalog =
+                new BackupCatalog(source, listing, needsOne ? 1 : 0, /* checksDirectory= */ true, new MetadataCache());
         if (catalog.streamBackups()
                 .noneMatch(newest -> LatestBackups.isSufficient(newest, verified, listing.listNames(), journals))) {
             catalog = BackupCatalog.read(source, listing, /* checksDirectory= */ true);

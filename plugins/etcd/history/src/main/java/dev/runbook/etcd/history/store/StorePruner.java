@@ -8,6 +8,7 @@ import dev.runbook.etcd.history.select.BackupRetention;
 import dev.runbook.etcd.history.select.ClusterBackups;
 import dev.runbook.etcd.history.select.LogPiece;
 import dev.runbook.etcd.history.select.LogRetention;
+import dev.runbook.etcd.history.select.RecoverablePoints;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -131,7 +132,12 @@ public record StorePruner(
                 || log.points().cluster().listDated().stream()
                         .flatMap(backup -> backup.parts().stream())
                         .noneMatch(BackupPart::signed);
-        var rules = new LogRetention(log.points(), kept, logRetention);
+        // Without a kept backup, nothing expires. Each cluster in a directory would otherwise delete the log of the
+        // others.
+        var directory = log.points().cluster().backups().getFirst().directory();
+        boolean isShared =
+                BackupListing.of(store.list("")).listClustersIn(directory).size() > 1;
+        var rules = new LogRetention(log.points(), isShared ? List.of() : kept, logRetention);
         var decision =
                 rules.decide(log::isEarlierVersion, cover -> canAuthenticate && log.check(store, List.of(cover)));
         var pieces = Stream.concat(decision.expired().stream(), decision.superseded().stream())
@@ -145,6 +151,9 @@ public record StorePruner(
             var refusal = findRefusal(() -> {
                 if (!log.isEarlierVersion(piece)) {
                     store.delete(name);
+                }
+                if (log.isMarkedAsDamaged(piece)) {
+                    store.delete(log.resolveName(RecoverablePoints.nameDamage(piece)));
                 }
                 if (includesVersions && (decision.superseded().contains(piece) || rules.isOld(piece))) {
                     store.deleteEarlierVersions(List.of(name));

@@ -19,7 +19,13 @@ import java.util.Optional;
 public record StoreSource(BackupStore store, Optional<AllowedSigners> signers, Instant now) implements AutoCloseable {
     /** Reads the backups of all clusters. */
     public BackupCatalog readCatalog() throws IOException {
-        return BackupCatalog.read(this, BackupListing.of(store.list("")), /* checksDirectory= */ true);
+        return readCatalog(new MetadataCache());
+    }
+
+    /** Like {@link #readCatalog()}, for a caller that reads the store again and again. */
+    public BackupCatalog readCatalog(MetadataCache cache) throws IOException {
+        return new BackupCatalog(
+                this, BackupListing.of(store.list("")), Integer.MAX_VALUE, /* checksDirectory= */ true, cache);
     }
 
     /** Reads the backups of the cluster whose directory this store is. */

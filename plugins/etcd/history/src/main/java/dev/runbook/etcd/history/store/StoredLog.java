@@ -1,5 +1,7 @@
 package dev.runbook.etcd.history.store;
 
+import com.google.common.math.LongMath;
+import dev.runbook.engine.crypto.AllowedSigners;
 import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.backup.store.BackupStoreException;
@@ -12,6 +14,8 @@ import dev.runbook.etcd.history.select.RecoverablePoints;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,14 +23,21 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.commons.io.input.TeeInputStream;
 
 /** The shipped log of one cluster, as a listing of the store and the pieces that were read since show it. Not thread-safe. */
 public final class StoredLog {
-    /** The bytes of the newest pieces that an interactive command, or the shipper's hourly check, reads back. */
+    /** The bytes of the newest pieces that an interactive command reads back. */
     public static final long CHECKED_BYTES = 64 << 20;
+
+    /** The time between two calls of {@link #audit}. It leaves time to report or repair damage within an hour. */
+    public static final Duration AUDIT_INTERVAL = Duration.ofMinutes(45);
+
+    /** The audits of one day. */
+    private static final int MAX_AUDIT_SHARES = 32;
 
     /** A request counts as at least this many bytes. */
     private static final long MIN_CHECKED_BYTES = 64 << 10;
@@ -110,8 +121,69 @@ public final class StoredLog {
         }
     }
 
+    boolean isMarkedAsDamaged(LogPiece piece) {
+        return otherNames.contains(RecoverablePoints.nameDamage(piece));
+    }
+
+    /** Returns the number of the interval in which an audit at the given time falls. */
+    public static long findAuditNumber(Instant time) {
+        return time.getEpochSecond() / AUDIT_INTERVAL.toSeconds();
+    }
+
+    /**
+     * Reads back every piece that a restore of the latest write needs, and marks the unusable ones in the store. The pieces of
+     * earlier points can be much larger, so they are shared among the audits of up to a day.
+     *
+     * @param signers the keys of the present shipper. Earlier pieces may have been signed with another key.
+     */
+    public void audit(BackupStore store, Optional<AllowedSigners> signers) throws IOException {
+        boolean isIntact = false;
+        while (!isIntact) {
+            isIntact = check(store, points.listPiecesOfLatest(), signers);
+        }
+        var earlier = points.listPiecesOfPeriods();
+        earlier.removeAll(verified);
+        // With powers of two, a piece keeps its turn when the number of shares changes.
+        long shares = Math.min(
+                MAX_AUDIT_SHARES,
+                LongMath.ceilingPowerOfTwo(
+                        1 + earlier.stream().mapToLong(StoredLog::computeCost).sum() / CHECKED_BYTES));
+        long number = findAuditNumber(source.now());
+        earlier.removeIf(piece -> Math.floorMod(piece.hash().hashCode() - number, shares) != 0);
+        check(store, List.copyOf(earlier));
+        for (var failure : unusable.entrySet()) {
+            if (!failure.getValue().isEmpty()) {
+                putMarker(store, RecoverablePoints.nameDamage(failure.getKey()));
+            }
+        }
+    }
+
+    private static long computeCost(LogPiece piece) {
+        return Math.max(MIN_CHECKED_BYTES, piece.size());
+    }
+
+    /** A marked piece may have been repaired, so the marker decides only for the pieces that exceed the limit. */
+    private void checkMarkedPieces(BackupStore store, long maxBytes) throws IOException {
+        long remaining = maxBytes;
+        var selected = new ArrayList<LogPiece>();
+        var marked = pieces.stream().filter(this::isMarkedAsDamaged).toList();
+        for (var piece : marked.reversed()) {
+            if (computeCost(piece) <= remaining) {
+                remaining -= computeCost(piece);
+                selected.add(piece);
+            } else {
+                unusable.putIfAbsent(piece, "it has failed an earlier check");
+            }
+        }
+        if (selected.size() < marked.size()) {
+            update();
+        }
+        check(store, selected);
+    }
+
     /** Reads back the newest pieces of the periods, up to a number of bytes. A damaged piece then counts as missing. */
     public RecoverablePoints checkNewestPieces(BackupStore store, long maxBytes) throws IOException {
+        checkMarkedPieces(store, maxBytes);
         long remaining = maxBytes;
         var selected = new ArrayList<LogPiece>();
         do {
@@ -119,7 +191,7 @@ public final class StoredLog {
             needed.removeAll(verified);
             selected.clear();
             for (var piece : needed) {
-                long cost = Math.max(MIN_CHECKED_BYTES, piece.size());
+                long cost = computeCost(piece);
                 if (cost <= remaining) {
                     remaining -= cost;
                     selected.add(piece);
@@ -132,10 +204,18 @@ public final class StoredLog {
 
     /** Reads back pieces, unless that has been done, and returns whether all are intact and authentic. */
     boolean check(BackupStore store, List<LogPiece> wanted) throws IOException {
+        return check(store, wanted, source.signers());
+    }
+
+    private boolean check(BackupStore store, List<LogPiece> wanted, Optional<AllowedSigners> signers)
+            throws IOException {
         var remaining = new LinkedHashSet<>(wanted);
         remaining.removeIf(piece -> verified.contains(piece) || unusable.containsKey(piece));
-        var failures = ObjectRequests.run(
-                List.copyOf(remaining), piece -> download(store, piece, OutputStream.nullOutputStream()));
+        var failures = ObjectRequests.run(List.copyOf(remaining), piece -> {
+            try (var stored = open(store, piece)) {
+                piece.verify(stored, signers, OutputStream.nullOutputStream());
+            }
+        });
         remaining.removeAll(failures.keySet());
         verified.addAll(remaining);
         if (!failures.isEmpty()) {

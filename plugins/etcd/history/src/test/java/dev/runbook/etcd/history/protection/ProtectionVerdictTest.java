@@ -9,9 +9,12 @@ import dev.runbook.etcd.backup.LossReport;
 import dev.runbook.etcd.backup.catalog.Backup;
 import dev.runbook.etcd.backup.catalog.BackupPart;
 import dev.runbook.etcd.backup.store.StoredObject;
+import dev.runbook.etcd.cluster.lineage.ClusterSide;
+import dev.runbook.etcd.cluster.lineage.ObservedMember;
 import dev.runbook.etcd.core.identity.ClusterId;
 import dev.runbook.etcd.history.select.RecoverableWindow;
 import dev.runbook.etcd.history.select.Timeline;
+import dev.runbook.etcd.history.shipping.BackupNeed;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -74,7 +77,7 @@ class ProtectionVerdictTest {
                 1,
                 name.baseName(),
                 BackupCheckResult.CheckLevel.VERIFIED,
-                NOW.minus(Duration.ofMinutes(fault.equals("old check") ? 45 : 44)),
+                NOW.minus(Duration.ofMinutes(fault.equals("overdue check") ? 60 : fault.equals("old check") ? 45 : 44)),
                 true,
                 "",
                 Optional.empty(),
@@ -148,6 +151,8 @@ class ProtectionVerdictTest {
         "repeated drill,     PROTECTED,",
         "no drill,           AT_RISK, DRILL_OVERDUE",
         "old drill,          AT_RISK, DRILL_OVERDUE",
+        "old check,          PROTECTED,",
+        "overdue check,      AT_RISK, CHECK_OVERDUE",
         "unreadable objects, AT_RISK, OBJECTS_UNREADABLE"
     })
     void namesFirstCause(String fault, ProtectionVerdict.State state, ProtectionVerdict.@Nullable Cause cause) {
@@ -157,6 +162,48 @@ class ProtectionVerdictTest {
         assertThat(verdict.risk().map(ProtectionVerdict.Risk::cause)).isEqualTo(Optional.ofNullable(cause));
         assertThat(new VerdictFormatter(verdict, "/backups/prod").findFix().isPresent())
                 .isEqualTo(cause != null);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "split,         `runbook doctor -i INVENTORY`",
+        "empty,         `runbook protect USER@HOST --to /backups/prod`",
+        "damaged,       `systemctl restart runbook-protect-prod`",
+        "gap,           `systemctl restart runbook-protect-prod`",
+        "new CA,        `systemctl restart runbook-protect-prod`",
+        "stale,         `runbook protect -i /etc/runbook/prod/inventory.yml`",
+        "failed drill,  `runbook backups verify --drill /backups/prod -i INVENTORY`",
+        "overdue check, `runbook backups verify /backups/prod -i INVENTORY`"
+    })
+    void namesCommandThatFixesCause(String fault, String command) {
+        var verdict = ProtectionVerdict.decide(describeStore(fault), SETTINGS, NOW);
+
+        assertThat(new VerdictFormatter(verdict, "/backups/prod").findFix().orElseThrow())
+                .contains(command);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "none,         c1, 1 2,",
+        "none,         c1, 1 3, NEW_SETTINGS_OR_MEMBERS",
+        "host missing, c1, 1 2, HOST_FILES",
+        // The shipper takes the backup after a restore.
+        "host missing, c2, 3 4,"
+    })
+    void comparesNewestBackupWithMembers(String fault, String cluster, String ids, BackupNeed.@Nullable Kind kind) {
+        var listed = Stream.of(ids.split(" ", -1))
+                .map(id -> new ObservedMember.ListedMember(id, List.of()))
+                .toList();
+        var side = new ClusterSide(
+                cluster,
+                listed.stream()
+                        .map(member -> ObservedMember.ofStatus(
+                                member.id(), cluster, member.id(), List.of(), Optional.of("1"), listed, 7))
+                        .toList());
+
+        assertThat(Duty.findBackupNeed(describeStore(fault), Optional.of(side), SETTINGS, NOW)
+                        .map(BackupNeed::kind))
+                .isEqualTo(Optional.ofNullable(kind));
     }
 
     @ParameterizedTest

@@ -18,7 +18,6 @@ import dev.runbook.etcd.cluster.lineage.Lineage;
 import dev.runbook.etcd.cluster.lineage.ObservedMember;
 import dev.runbook.etcd.core.copies.SampledWrite;
 import dev.runbook.etcd.core.identity.ClusterId;
-import dev.runbook.etcd.history.select.BackupContinuity;
 import dev.runbook.etcd.history.select.BackupLosses;
 import dev.runbook.etcd.history.select.ClusterBackups;
 import dev.runbook.etcd.history.select.LatestAfterLossException;
@@ -111,11 +110,9 @@ class BackupLossesTest {
                 Optional.of(BackupSide.of(answer, answer.sides().getFirst())),
                 Optional.of(cluster.revision),
                 Optional.empty());
-        var continuity = new BackupContinuity(
-                new StoreSource(store, Optional.empty(), SampleBackups.NOW)
-                        .readOwnCluster()
-                        .backups(),
-                snapshot.side());
+        var continuity = new StoreSource(store, Optional.empty(), SampleBackups.NOW)
+                .readOwnCluster()
+                .toContinuityOf(snapshot.side());
         var name = new BackupName("prod", time, cluster.revision, "");
         samples.publish(SampleBackups.manifest(
                 name,
@@ -215,6 +212,22 @@ class BackupLossesTest {
         assertThat(listOpenLosses()).extracting(Backup::name).containsExactly(older);
         accept();
         assertIsLatest(later);
+    }
+
+    @Test
+    void keepsAcceptanceOfDeletedBackupUntilNextBackup() throws Exception {
+        backUp(GOOD);
+        var last = backUp(GOOD);
+        var empty = backUp(EMPTY);
+        accept();
+        var policy = new RetentionPolicy(Map.of(RetentionInterval.LAST, 5), Optional.empty(), Optional.empty());
+
+        assertThat(Pruning.listKept(store, policy, SampleBackups.NOW, last.baseName()))
+                .doesNotContain(last);
+        assertIsLatest(empty);
+        assertIsLatest(backUp(EMPTY));
+        prune();
+        assertThat(readCluster().removed()).isEmpty();
     }
 
     @Test
@@ -410,6 +423,19 @@ class BackupLossesTest {
         assertThat(StoreContents.ofAll(source).logs().values())
                 .containsExactly(List.of(pieces.getFirst()), List.of(pieces.getLast()));
         assertThat(StoreContents.of(source, older).logs().values()).containsExactly(List.of(pieces.getLast()));
+    }
+
+    @Test
+    void keepsLogInDirectoryOfTwoClusters() throws Exception {
+        var own = backUp(GOOD);
+        var pieces = List.of(ship(own, 60), ship(own, 70));
+        var other = new BackupName("another", own.taken().plusSeconds(3600), 1, "");
+        var content = readCluster().backups().getFirst().findSnapshotContent().orElseThrow();
+        samples.publish(SampleBackups.manifest(
+                other, samples.put(other.baseName() + ".db.zst", new byte[1], List.of()), content));
+
+        assertThat(prune()).containsExactly(other);
+        assertThat(store.list(LogPiece.DIRECTORY)).hasSameSizeAs(pieces);
     }
 
     /** Begins a history with a backup. */

@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** A versioned store in memory, which can refuse to deliver some objects as an archive storage class does. */
 public final class MemoryStore implements BackupStore {
@@ -24,6 +25,9 @@ public final class MemoryStore implements BackupStore {
     private record Version(StoredObject listed, byte[] content) {}
 
     public final Set<String> unreadable = new HashSet<>();
+
+    /** Counts the listings, reads and deletions of current objects. */
+    public final AtomicLong requests = new AtomicLong();
 
     /** The time at which objects are written. */
     public Instant now = Instant.EPOCH;
@@ -53,6 +57,7 @@ public final class MemoryStore implements BackupStore {
 
     @Override
     public List<StoredObject> list(String prefix) {
+        requests.incrementAndGet();
         return list(current, prefix);
     }
 
@@ -67,6 +72,7 @@ public final class MemoryStore implements BackupStore {
     }
 
     private InputStream open(Map<String, Version> objects, String name) throws BackupStoreException {
+        requests.incrementAndGet();
         var version = objects.get(name);
         if (version == null) {
             throw BackupStoreException.forMissingObject(name + " does not exist");
@@ -122,6 +128,7 @@ public final class MemoryStore implements BackupStore {
 
     @Override
     public void delete(String name) {
+        requests.incrementAndGet();
         current.remove(name);
     }
 

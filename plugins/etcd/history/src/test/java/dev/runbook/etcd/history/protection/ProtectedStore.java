@@ -1,0 +1,148 @@
+package dev.runbook.etcd.history.protection;
+
+import dev.runbook.etcd.backup.BackupCheckResult;
+import dev.runbook.etcd.backup.BackupCheckResult.CheckLevel;
+import dev.runbook.etcd.backup.BackupJsonCodec;
+import dev.runbook.etcd.backup.BackupManifest;
+import dev.runbook.etcd.backup.BackupName;
+import dev.runbook.etcd.backup.StreamDigest;
+import dev.runbook.etcd.backup.catalog.Backup;
+import dev.runbook.etcd.backup.catalog.BackupVerifier;
+import dev.runbook.etcd.core.identity.ClusterId;
+import dev.runbook.etcd.history.select.BackupRetention;
+import dev.runbook.etcd.history.select.LogPiece;
+import dev.runbook.etcd.history.store.MemoryStore;
+import dev.runbook.etcd.history.store.MetadataCache;
+import dev.runbook.etcd.history.store.SimulatedSite;
+import dev.runbook.etcd.history.store.StorePruner;
+import dev.runbook.etcd.history.store.StoreSource;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** A store in memory, into which a busy cluster is backed up and shipped by a generated clock. */
+final class ProtectedStore {
+    static final ProtectionSettings SETTINGS = ProtectionSettings.DEFAULTS
+            .with(Setting.ENCRYPT_TO, List.of("recovery"))
+            .with(Setting.IDENTITY, List.of("/service.key"));
+
+    private static final byte[] DATA = {1, 2, 3};
+    private static final List<String> HOSTS = List.of("a", "b", "c");
+
+    final MemoryStore store = new MemoryStore();
+    final MetadataCache cache = new MetadataCache();
+
+    private final LogPiece.History history;
+    private long index = 5000;
+
+    ProtectedStore() throws IOException {
+        store.now = Instant.parse("2026-06-01T00:00:00Z");
+        history = new LogPiece.History(store.now, ClusterId.parse("c1"));
+        backUp();
+    }
+
+    StoreSource open() {
+        return SimulatedSite.open(store);
+    }
+
+    ProtectionVerdict judge() throws IOException {
+        return ProtectionStatus.read(open(), cache, SETTINGS).verdict();
+    }
+
+    void audit() throws IOException {
+        open().readOwnLog().audit(store, Optional.empty());
+    }
+
+    long index() {
+        return index;
+    }
+
+    /** Lets time pass, and ships the writes of that time. */
+    LogPiece ship(Duration time, byte[] content) {
+        store.now = store.now.plus(time);
+        index += 2000;
+        return putPiece(index - 2000, content);
+    }
+
+    LogPiece putPiece(long afterIndex, byte[] content) {
+        var piece = new LogPiece(
+                history,
+                new LogPiece.Position(afterIndex, 1),
+                new LogPiece.Position(index, 1),
+                index,
+                store.now,
+                content.length,
+                LogPiece.abbreviateHash(StreamDigest.of(content)),
+                true);
+        store.overwrite(piece.name(), content);
+        return piece;
+    }
+
+    void backUp() throws IOException {
+        var name = new BackupName("prod", store.now, index, "");
+        var members = HOSTS.stream()
+                .map(host -> new BackupManifest.Member(host, host, List.of()))
+                .toList();
+        putPart(
+                name,
+                "db",
+                new BackupManifest.Snapshot(
+                        "a",
+                        "3.6.0",
+                        "c1",
+                        members,
+                        index,
+                        Optional.empty(),
+                        new TreeMap<>(),
+                        Optional.empty(),
+                        Optional.of(List.of()),
+                        Optional.empty(),
+                        Optional.of(index),
+                        Optional.empty()));
+        for (var host : HOSTS) {
+            putPart(name.withoutRevision(), host, new BackupManifest.Files(host, "kubeadm", new TreeMap<>()));
+        }
+    }
+
+    private void putPart(BackupName name, String part, BackupManifest.BackupContent content) throws IOException {
+        var stem = name.baseName() + "." + part;
+        var object = stem + (part.equals("db") ? ".zst.age" : ".tar.zst.age");
+        var stored = new BackupManifest.StoredObjectInfo(
+                object, DATA.length, StreamDigest.of(DATA).sha256(), 0, "", List.of("recovery"));
+        store.overwrite(object, DATA);
+        store.overwrite(
+                stem + ".json",
+                BackupJsonCodec.write(new BackupManifest(
+                        1,
+                        name.baseName(),
+                        part,
+                        name.taken(),
+                        stored,
+                        content,
+                        new BackupManifest.CreatorInfo("", "", ""),
+                        Optional.empty())));
+    }
+
+    void recordCheck(Backup backup, CheckLevel kind) throws IOException {
+        store.now = store.now.plusSeconds(1);
+        BackupVerifier.saveCheckResult(
+                store,
+                backup,
+                new BackupCheckResult(
+                        1, backup.name().baseName(), kind, store.now, true, "", Optional.empty(), Optional.empty()));
+    }
+
+    void prune() throws IOException {
+        var source = open();
+        new StorePruner(
+                        source,
+                        new BackupRetention(SETTINGS.toRetentionPolicy(), List.of(), store.now),
+                        SETTINGS.getDuration(Setting.KEEP_LOG),
+                        true,
+                        false)
+                .prune(source.readOwnCluster(), _ -> {}, _ -> {});
+    }
+}
