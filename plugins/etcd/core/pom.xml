@@ -23,6 +23,10 @@
       <artifactId>runbook-api</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.runbook</groupId>
+      <artifactId>runbook-crypto</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>
     </dependency>

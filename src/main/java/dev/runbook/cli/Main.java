@@ -195,6 +195,10 @@ public final class Main implements Runnable {
     /** Sets up the output and the plugins, and returns the arguments of the command. */
     private static String[] prepareProcessOrExit(CommandEnvironment process, String[] arguments) {
         try {
+            if (String.join("", arguments).contains("\uFFFD")) {
+                throw new UsageException(
+                        "an argument is not valid UTF-8; set the terminal to UTF-8, and check that `locale -a` lists the locale C.UTF-8");
+            }
             var args = ExternalPlugins.removeOptions(arguments);
             if (args.length > 0 && COMMANDS_THAT_EXECUTE_RUNS.contains(args[0])) {
                 TerminalLossGuard.install(process);

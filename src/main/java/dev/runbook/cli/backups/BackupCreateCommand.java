@@ -11,6 +11,7 @@ import dev.runbook.cli.options.BackupKeyOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
+import dev.runbook.engine.formats.io.TextFile;
 import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.backup.BackupName;
 import dev.runbook.etcd.backup.BackupSide;
@@ -28,8 +29,6 @@ import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig.TlsFiles;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -211,11 +210,6 @@ final class BackupCreateCommand extends AbstractConnectingCommand {
     }
 
     private static String readOptionFile(String option, Path file) throws UsageException {
-        try {
-            return Files.readString(file, StandardCharsets.ISO_8859_1);
-        } catch (IOException e) {
-            throw new UsageException("cannot read " + option + " " + file + " ("
-                    + e.getClass().getSimpleName() + "); check the path and the file permissions");
-        }
+        return TextFile.read(file, option + " " + file, UsageException::new);
     }
 }

@@ -2,10 +2,10 @@ package dev.runbook.cli.catalog;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.engine.controller.caller.UsageException;
+import dev.runbook.engine.formats.io.TextFile;
 import dev.runbook.engine.formats.yaml.YamlDialect;
 import dev.runbook.engine.formats.yaml.YamlDocument;
 import dev.runbook.engine.formats.yaml.YamlValue;
-import dev.runbook.engine.language.inventory.source.TextFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,10 +26,8 @@ record RunbookCatalog(List<Entry> entries) {
     /** Reads the catalog in the directory of the shipped runbooks. */
     static RunbookCatalog read(Path directory) throws UsageException {
         var file = directory.resolve(FILE_NAME);
-        var document = switch (TextFile.read(file, file.toString())) {
-            case TextFile.FileContents(var name, var text) -> YamlDocument.parse(name, text, YamlDialect.RUNBOOK);
-            case TextFile.UnreadableFile(var problem) -> throw createDamageError(problem);
-        };
+        var text = TextFile.read(file, file.toString(), RunbookCatalog::createDamageError);
+        var document = YamlDocument.parse(file.toString(), text, YamlDialect.RUNBOOK);
         if (!document.problems().isEmpty()) {
             throw createDamageError(document.problems().getFirst());
         }

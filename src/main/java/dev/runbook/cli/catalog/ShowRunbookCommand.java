@@ -9,8 +9,8 @@ import dev.runbook.cli.terminal.AbstractCommand;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
+import dev.runbook.engine.formats.io.TextFile;
 import dev.runbook.engine.language.RunbookOutline;
-import dev.runbook.engine.language.inventory.source.TextFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -73,9 +73,7 @@ public final class ShowRunbookCommand extends AbstractCommand {
     }
 
     private RunbookHeaderComment readHeaderComment(Path file) throws UsageException {
-        return switch (TextFile.read(environment.resolve(file), file.toString())) {
-            case TextFile.FileContents(var _, var text) -> RunbookHeaderComment.parse(text);
-            case TextFile.UnreadableFile(var problem) -> throw new UsageException(problem);
-        };
+        return RunbookHeaderComment.parse(
+                TextFile.read(environment.resolve(file), file.toString(), UsageException::new));
     }
 }

@@ -34,7 +34,7 @@ public record CommandEnvironment(
     public static CommandEnvironment ofProcess() {
         var console = Optional.ofNullable(System.console()).filter(Console::isTerminal);
         return new CommandEnvironment(
-                System.getenv(),
+                LocalEnvironment.INHERITED.readVariables(),
                 Path.of(""),
                 System.out,
                 System.err,
@@ -94,7 +94,7 @@ public record CommandEnvironment(
 
     /** Returns the environment of the command's child processes. */
     public LocalEnvironment forChildProcesses() {
-        return ownsProcess && variables.equals(System.getenv())
+        return ownsProcess && variables.equals(LocalEnvironment.INHERITED.readVariables())
                 ? LocalEnvironment.INHERITED
                 : new LocalEnvironment(Optional.of(variables), directory);
     }

@@ -2,7 +2,9 @@ package dev.runbook.cli.inventory;
 
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.cli.options.ConnectionOptions;
+import dev.runbook.engine.formats.io.TextFile;
 import dev.runbook.engine.language.inventory.vault.AnsibleVaultPasswordProvider;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -11,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** Obtains Ansible Vault passwords as Ansible does: from a prompt, password files or scripts that print them. */
 public record AnsibleVaultPasswordLoader(ConnectionOptions options) implements AnsibleVaultPasswordProvider {
@@ -27,29 +30,36 @@ public record AnsibleVaultPasswordLoader(ConnectionOptions options) implements A
             options.promptForPassword("Vault password: ", console).ifPresent(passwords::add);
         }
         for (var file : options.vaultPasswordFiles) {
-            passwords.add(read(options.environment().resolve(file)));
+            passwords.addAll(read(options.environment().resolve(file)));
         }
         if (passwords.isEmpty()) {
             var defaultFile = options.environment()
                     .findPathVariable("ANSIBLE_VAULT_PASSWORD_FILE")
                     .or(() -> configured);
             if (defaultFile.isPresent()) {
-                passwords.add(read(defaultFile.get()));
+                passwords.addAll(read(defaultFile.get()));
             }
         }
         return passwords;
     }
 
-    private SensitiveString read(Path file) throws PasswordUnavailableException {
+    private List<SensitiveString> read(Path file) throws PasswordUnavailableException {
         try {
-            var text = Files.isExecutable(file) ? runPasswordScript(file) : Files.readString(file);
-            return new SensitiveString(text.strip());
+            var bytes = Files.isExecutable(file) ? runPasswordScript(file) : Files.readAllBytes(file);
+            // If Ansible has encrypted with this file, a byte order mark is a part of the password.
+            return Stream.of(
+                            TextFile.decode(new ByteArrayInputStream(bytes)), new String(bytes, StandardCharsets.UTF_8))
+                    .map(String::strip)
+                    .distinct()
+                    .map(SensitiveString::new)
+                    .toList();
         } catch (IOException e) {
-            throw new PasswordUnavailableException("cannot read " + file + ": " + e.getMessage());
+            throw new PasswordUnavailableException(
+                    TextFile.describe(e, file, file.toString()).summary());
         }
     }
 
-    private String runPasswordScript(Path script) throws IOException, PasswordUnavailableException {
+    private byte[] runPasswordScript(Path script) throws IOException, PasswordUnavailableException {
         var process = options.environment()
                 .forChildProcesses()
                 .createProcessBuilder(script.toAbsolutePath().toString())
@@ -64,11 +74,11 @@ public record AnsibleVaultPasswordLoader(ConnectionOptions options) implements A
                         process.destroyForcibly();
                     }
                 });
-        var text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        var output = process.getInputStream().readAllBytes();
         var status = process.onExit().join().exitValue();
         if (status != 0) {
             throw new PasswordUnavailableException(script + " exited with status " + status);
         }
-        return text;
+        return output;
     }
 }

@@ -9,6 +9,8 @@ import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.crypto.AgeDecryptionKeys;
 import dev.runbook.engine.crypto.AllowedSigners;
+import dev.runbook.engine.crypto.BackupCryptoException;
+import dev.runbook.engine.formats.io.TextFile;
 import dev.runbook.etcd.backup.DefaultSftpDialer;
 import dev.runbook.etcd.backup.catalog.BackupException;
 import dev.runbook.etcd.backup.store.BackupStore;
@@ -76,16 +78,10 @@ public record BackupStoreConnector(BackupKeyOptions keys, ConnectionOptions conn
                 : identities.withPassphrase(readPassphrase(keys.passphraseFile().get()));
     }
 
-    private static SensitiveString readPassphrase(Path file) throws BackupException {
-        List<String> lines;
-        try {
-            lines = Files.readAllLines(file);
-        } catch (IOException e) {
-            throw new BackupException(
-                    "cannot read --passphrase-file " + file + " ("
-                            + e.getClass().getSimpleName() + ")",
-                    "check the path and the file permissions");
-        }
+    private static SensitiveString readPassphrase(Path file) throws IOException {
+        var lines = TextFile.read(file, "--passphrase-file " + file, BackupCryptoException::ofKeyFile)
+                .lines()
+                .toList();
         if (lines.isEmpty() || lines.getFirst().isEmpty()) {
             throw new BackupException(
                     "the first line of --passphrase-file " + file + " is empty", "put the passphrase on that line");

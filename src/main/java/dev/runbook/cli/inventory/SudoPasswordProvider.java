@@ -3,6 +3,7 @@ package dev.runbook.cli.inventory;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.engine.controller.caller.UsageException;
+import dev.runbook.engine.formats.io.TextFile;
 import dev.runbook.engine.language.inventory.source.SudoPasswordAvailability;
 import dev.runbook.engine.transport.local.LocalEnvironment;
 import java.io.File;
@@ -10,7 +11,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -67,12 +67,9 @@ public final class SudoPasswordProvider {
     }
 
     private static SensitiveString readPasswordFile(Path file) throws UsageException {
-        try (var lines = Files.lines(file)) {
-            return new SensitiveString(lines.findFirst()
-                    .orElseThrow(() -> new UsageException("--become-password-file " + file + " is empty")));
-        } catch (IOException e) {
-            throw new UsageException("cannot read --become-password-file " + file + ": " + e.getMessage());
-        }
+        var name = "--become-password-file " + file;
+        var password = TextFile.read(file, name, UsageException::new).lines().findFirst();
+        return new SensitiveString(password.orElseThrow(() -> new UsageException(name + " is empty")));
     }
 
     /**

@@ -4,7 +4,7 @@ import dev.runbook.api.model.CommandText;
 import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.crypto.BackupCryptoException;
-import dev.runbook.engine.language.inventory.source.TextFile;
+import dev.runbook.engine.formats.io.TextFile;
 import dev.runbook.etcd.history.protection.ProtectionSettings;
 import dev.runbook.etcd.history.protection.RecoveryFile;
 import dev.runbook.etcd.history.protection.ServiceLayout;
@@ -73,13 +73,13 @@ public record DeclaredSettings(CommandEnvironment environment, CommandSpec comma
     private static Map<String, String> readVariables(Path credentials) {
         var file = credentials.resolve(ENVIRONMENT_FILE);
         var variables = new HashMap<String, String>();
-        if (TextFile.read(file, file.toString()) instanceof TextFile.FileContents(var _, var text)) {
-            text.lines()
-                    .filter(line -> line.matches("\\w+=.*"))
-                    .map(line ->
-                            String.join(" ", CommandText.splitCommandLine(line)).split("=", 2))
-                    .forEach(parts -> variables.put(parts[0], parts[1]));
-        }
+        TextFile.readSource(file, file.toString(), _ -> {})
+                .orElse("")
+                .lines()
+                .filter(line -> line.matches("\\w+=.*"))
+                .map(line ->
+                        String.join(" ", CommandText.splitCommandLine(line)).split("=", 2))
+                .forEach(parts -> variables.put(parts[0], parts[1]));
         return variables;
     }
 

@@ -7,6 +7,7 @@ import dev.runbook.engine.crypto.AgeDecryptionKeys;
 import dev.runbook.engine.crypto.BackupCryptoException;
 import dev.runbook.engine.crypto.SshSigner;
 import dev.runbook.engine.formats.io.OwnerOnly;
+import dev.runbook.engine.formats.io.TextFile;
 import dev.runbook.etcd.history.protection.ProtectionSettings;
 import dev.runbook.etcd.history.protection.RecoveryFile;
 import dev.runbook.etcd.history.protection.ServiceLayout;
@@ -88,7 +89,7 @@ record Keys(
 
     private static SensitiveString readSigningKey(Path file) throws IOException {
         var _ = SshSigner.read(file, Optional.empty());
-        return new SensitiveString(Files.readString(file));
+        return new SensitiveString(TextFile.read(file, file.toString(), BackupCryptoException::ofKeyFile));
     }
 
     SshSigner toSigner() throws BackupCryptoException {

@@ -3,13 +3,12 @@ package dev.runbook.cli.snapshot;
 import dev.runbook.cli.inventory.ClusterSession;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
+import dev.runbook.engine.formats.io.TextFile;
 import dev.runbook.etcd.cluster.facts.EncryptionConfigFile;
 import dev.runbook.etcd.cluster.kms.KmsDataKeys;
 import dev.runbook.etcd.core.encryption.EncryptionConfiguration;
 import dev.runbook.etcd.core.encryption.EncryptionConfiguration.DecryptionException;
 import dev.runbook.etcd.core.store.MvccKeyValue;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -98,9 +97,7 @@ public final class DecryptionOptions {
 
     private static EncryptionConfiguration readEncryptionConfiguration(Path file) throws UsageException {
         try {
-            return EncryptionConfiguration.parse(Files.readString(file));
-        } catch (IOException e) {
-            throw new UsageException("cannot read " + file + "; check the path and the file permissions");
+            return EncryptionConfiguration.parse(TextFile.read(file, file.toString(), UsageException::new));
         } catch (IllegalArgumentException e) {
             throw new UsageException(file + ": " + e.getMessage());
         }

@@ -7,8 +7,7 @@ import com.exceptionfactory.jagged.x25519.X25519KeyFactory;
 import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
 import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaReaderFactory;
 import dev.runbook.api.model.SensitiveString;
-import java.io.IOException;
-import java.nio.file.Files;
+import dev.runbook.engine.formats.io.TextFile;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
@@ -23,31 +22,20 @@ public record AgeDecryptionKeys(List<SensitiveString> keys, Optional<SensitiveSt
 
     public static final AgeDecryptionKeys NONE = new AgeDecryptionKeys(List.of(), Optional.empty());
 
-    /** The maximum number of bytes to read from an identity file, in case a backup is passed by mistake. */
-    private static final int MAX_FILE_SIZE = 1 << 20;
-
     public AgeDecryptionKeys {
         keys = List.copyOf(keys);
     }
 
     /** Reads an {@code age-keygen} identity file, which has one identity per line and may have comments. */
     public static AgeDecryptionKeys read(Path file) throws BackupCryptoException {
-        byte[] bytes;
-        try (var in = Files.newInputStream(file)) {
-            bytes = in.readNBytes(MAX_FILE_SIZE);
-        } catch (IOException e) {
+        var name = "the identity file " + file;
+        if (FileFormat.detect(file) == FileFormat.AGE) {
             throw createInvalidKeyError(
-                    "cannot read the identity file " + file + " ("
-                            + e.getClass().getSimpleName() + ")",
-                    "check the path and the file permissions");
-        }
-        if (DecodingStreams.hasAgeHeader(bytes)) {
-            throw createInvalidKeyError(
-                    "the identity file " + file + " is itself encrypted",
+                    name + " is itself encrypted",
                     "decrypt the identity file with `age -d -o key.txt " + file
                             + "`, use key.txt instead, and delete key.txt afterwards");
         }
-        return of(new String(bytes, UTF_8), "the identity file " + file, file.toString());
+        return of(TextFile.read(file, name, BackupCryptoException::ofKeyFile), name, file.toString());
     }
 
     /**
@@ -58,7 +46,7 @@ public record AgeDecryptionKeys(List<SensitiveString> keys, Optional<SensitiveSt
      */
     public static AgeDecryptionKeys of(String text, String description, String location) throws BackupCryptoException {
         var keys = new ArrayList<SensitiveString>();
-        var lines = text.replace("\uFEFF", "").lines().map(String::strip).toList();
+        var lines = text.lines().map(String::strip).toList();
         for (int number = 1; number <= lines.size(); number++) {
             var line = lines.get(number - 1);
             if (!line.isEmpty() && !line.startsWith("#") && !isUnsupportedIdentity(line)) {
@@ -119,6 +107,7 @@ public record AgeDecryptionKeys(List<SensitiveString> keys, Optional<SensitiveSt
     }
 
     private static SensitiveString parseKey(String line, String location) throws BackupCryptoException {
+        BackupCryptoException.requireVisible(line, location);
         if (line.startsWith("age1")) {
             throw createInvalidKeyError(
                     location + ": the line contains an age public key, which cannot be used for decryption",

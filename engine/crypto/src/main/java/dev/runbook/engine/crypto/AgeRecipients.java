@@ -38,6 +38,7 @@ public final class AgeRecipients {
                     "replace the secret key with the output of `age-keygen -y FILE` for the identity file; if others"
                             + " could have read the secret key, generate a new identity");
         }
+        BackupCryptoException.requireVisible(key, label);
         if (key.startsWith("ssh-")) {
             throw createInvalidKeyError(
                     label + " is an SSH key, but only native age keys are supported as recipients",

@@ -3,9 +3,8 @@ package dev.runbook.engine.crypto;
 import static dev.runbook.engine.crypto.BackupCryptoException.createInvalidKeyError;
 
 import dev.runbook.engine.crypto.BackupCryptoException.FailureKind;
+import dev.runbook.engine.formats.io.TextFile;
 import dev.runbook.engine.formats.ssh.SshPatternList;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -41,15 +40,9 @@ public final class AllowedSigners {
 
     /** Reads an allowed signers file, or a {@code .pub} key that is trusted for all principals and namespaces. */
     public static AllowedSigners read(Path file) throws BackupCryptoException {
-        List<String> lines;
-        try {
-            lines = Files.readAllLines(file);
-        } catch (IOException e) {
-            throw createInvalidKeyError(
-                    "cannot read the allowed signers file " + file + " ("
-                            + e.getClass().getSimpleName() + ")",
-                    "check the path and the file permissions");
-        }
+        var lines = TextFile.read(file, "the allowed signers file " + file, BackupCryptoException::ofKeyFile)
+                .lines()
+                .toList();
         var signers = new ArrayList<AllowedSigner>();
         for (int number = 1; number <= lines.size(); number++) {
             var line = lines.get(number - 1).strip();
@@ -62,11 +55,14 @@ public final class AllowedSigners {
 
     private static AllowedSigner parseSigner(String line, String location) throws BackupCryptoException {
         boolean isBareKey = SshPublicKey.parse(line).isPresent();
-        return AllowedSigner.parse(isBareKey ? "* " + line : line)
-                .orElseThrow(() -> createInvalidKeyError(
-                        location + ": invalid allowed signers entry",
-                        "use the format `NAME namespaces=\"runbook-backup\" ssh-ed25519 AAAA...`; see ALLOWED"
-                                + " SIGNERS in `man ssh-keygen`"));
+        var signer = AllowedSigner.parse(isBareKey ? "* " + line : line);
+        if (signer.isEmpty()) {
+            BackupCryptoException.requireVisible(line, location);
+        }
+        return signer.orElseThrow(() -> createInvalidKeyError(
+                location + ": invalid allowed signers entry",
+                "use the format `NAME namespaces=\"runbook-backup\" ssh-ed25519 AAAA...`; see ALLOWED"
+                        + " SIGNERS in `man ssh-keygen`"));
     }
 
     /**

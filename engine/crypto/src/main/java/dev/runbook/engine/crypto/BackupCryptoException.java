@@ -1,5 +1,7 @@
 package dev.runbook.engine.crypto;
 
+import dev.runbook.api.model.Problem;
+import dev.runbook.engine.formats.text.InvisibleCharacters;
 import java.io.IOException;
 
 /** Thrown, also by streams, when a file cannot be encrypted, decrypted, decompressed, signed or verified. */
@@ -33,6 +35,18 @@ public final class BackupCryptoException extends IOException {
 
     static BackupCryptoException createInvalidKeyError(String message, String hint) {
         return new BackupCryptoException(FailureKind.INVALID_KEY, message, hint);
+    }
+
+    /** Creates the exception for a key file that cannot be read. */
+    public static BackupCryptoException ofKeyFile(Problem problem) {
+        return createInvalidKeyError(problem.summary(), problem.next());
+    }
+
+    static void requireVisible(String key, String location) throws BackupCryptoException {
+        var character = InvisibleCharacters.describeFirst(key);
+        if (character.isPresent()) {
+            throw createInvalidKeyError(location + ": found " + character.get(), InvisibleCharacters.HINT);
+        }
     }
 
     public FailureKind kind() {

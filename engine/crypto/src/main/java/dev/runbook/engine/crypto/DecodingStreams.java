@@ -21,10 +21,10 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -45,24 +45,21 @@ public final class DecodingStreams {
 
     private static final int BUFFER = 1 << 17;
 
+    private static final String ARMOR_START = "-----BEGIN AGE ENCRYPTED FILE-----";
+
     private DecodingStreams() {}
 
     /** Returns whether a file that starts with these bytes is encrypted with age, in binary or ASCII-armored form. */
     public static boolean hasAgeHeader(byte[] start) {
-        var format = FileFormat.detect(start);
-        return format == FileFormat.AGE || format == FileFormat.ARMORED_AGE;
-    }
-
-    public static boolean isCompressedOrEncrypted(Path file) throws IOException {
-        try (var bytes = new BufferedInputStream(Files.newInputStream(file))) {
-            return FileFormat.detect(bytes) != FileFormat.OTHER;
-        }
+        var text = new String(start, StandardCharsets.ISO_8859_1);
+        return text.startsWith("age-encryption.org/v1\n") || text.startsWith(ARMOR_START);
     }
 
     /** Opens a file that must be compressed or encrypted. The name is used in error messages. */
     public static InputStream open(String name, InputStream source, AgeDecryptionKeys identities) throws IOException {
         var bytes = new BufferedInputStream(source, BUFFER);
-        if (FileFormat.detect(bytes) == FileFormat.OTHER) {
+        if (!EnumSet.of(FileFormat.AGE, FileFormat.ZSTD, FileFormat.GZIP)
+                .contains(FileFormat.detect(FileFormat.peek(bytes)))) {
             throw new BackupCryptoException(
                     FailureKind.UNRECOGNIZED_FORMAT,
                     name + " is not an age-encrypted or zstd-compressed file, or its header is corrupt",
@@ -75,12 +72,14 @@ public final class DecodingStreams {
     public static InputStream openEncodedOrPlain(String name, InputStream source, AgeDecryptionKeys identities)
             throws IOException {
         var bytes = new BufferedInputStream(source, BUFFER);
-        return switch (FileFormat.detect(bytes)) {
-            case AGE -> decompress(name, decrypt(name, bytes, identities, new StandardDecryptingChannelFactory()));
-            case ARMORED_AGE ->
-                decompress(name, decrypt(name, bytes, identities, new ArmoredDecryptingChannelFactory()));
-            case ZSTD, GZIP, OTHER -> decompress(name, bytes);
-        };
+        var start = FileFormat.peek(bytes);
+        if (!hasAgeHeader(start)) {
+            return decompress(name, bytes);
+        }
+        var factory = start[0] == ARMOR_START.charAt(0)
+                ? new ArmoredDecryptingChannelFactory()
+                : new StandardDecryptingChannelFactory();
+        return decompress(name, decrypt(name, bytes, identities, factory));
     }
 
     private static BufferedInputStream decrypt(
@@ -103,7 +102,7 @@ public final class DecodingStreams {
     }
 
     private static InputStream decompress(String name, BufferedInputStream bytes) throws IOException {
-        var format = FileFormat.detect(bytes);
+        var format = FileFormat.detect(FileFormat.peek(bytes));
         if (format != FileFormat.ZSTD && format != FileFormat.GZIP) {
             return bytes;
         }

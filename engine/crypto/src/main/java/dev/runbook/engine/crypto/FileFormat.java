@@ -1,59 +1,75 @@
 package dev.runbook.engine.crypto;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+import org.apache.commons.compress.archivers.zip.ZipArchiveInputStream;
+import org.apache.commons.compress.compressors.CompressorException;
+import org.apache.commons.compress.compressors.CompressorStreamFactory;
 
-/** The format of a file, detected from its first bytes. */
-enum FileFormat {
+/** The outermost format of a file, detected from its first bytes. */
+public enum FileFormat {
     AGE,
-    ARMORED_AGE,
     ZSTD,
     GZIP,
+    XZ,
+    BZIP2,
+    LZ4,
+    ZIP,
+    TAR,
     /** An unrecognized format: either a plain file or a corrupt file. */
     OTHER;
 
-    private static final String AGE_START = "age-encryption.org/v1\n";
-    private static final String ARMOR_START = "-----BEGIN AGE ENCRYPTED FILE-----";
-    private static final int MAX_PREFIX_LENGTH = ARMOR_START.length();
+    /** The number of bytes that identify every format. */
+    public static final int PREFIX_LENGTH = 512;
 
-    private static final int ZSTD_FRAME = 0xfd2fb528;
-    /** The first of the 16 magic numbers of zstd's skippable frames. */
-    private static final int SKIPPABLE_FRAME = 0x184d2a50;
-
-    /** The gzip magic number, followed by the ID of the only defined compression method. */
-    private static final int GZIP_START = 0x088b1f;
-
-    /** Returns whether the magic number identifies a skippable zstd frame, which contains no compressed data. */
-    static boolean isSkippableFrame(int magic) {
-        return (magic & ~0xf) == SKIPPABLE_FRAME;
+    /**
+     * Returns the first bytes of a file, one in each character. They are empty for a pipe, which can be read only once, and
+     * for a file whose reader will report an error.
+     */
+    public static String readStart(Path file) {
+        try (var in = Files.isRegularFile(file) ? Files.newInputStream(file) : InputStream.nullInputStream()) {
+            return new String(in.readNBytes(PREFIX_LENGTH), StandardCharsets.ISO_8859_1);
+        } catch (IOException _) {
+            return "";
+        }
     }
 
-    /** Detects the format of a stream without consuming any bytes. */
-    static FileFormat detect(BufferedInputStream stream) throws IOException {
-        stream.mark(MAX_PREFIX_LENGTH);
-        var start = stream.readNBytes(MAX_PREFIX_LENGTH);
-        stream.reset();
-        return detect(start);
+    public static FileFormat detect(Path file) {
+        return detect(readStart(file).getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    static FileFormat detect(byte[] start) {
-        var text = new String(start, ISO_8859_1);
-        if (text.startsWith(AGE_START)) {
+    public static FileFormat detect(byte[] start) {
+        if (DecodingStreams.hasAgeHeader(start)) {
             return AGE;
         }
-        if (text.startsWith(ARMOR_START)) {
-            return ARMORED_AGE;
+
+        try {
+            return switch (CompressorStreamFactory.detect(new ByteArrayInputStream(start))) {
+                case CompressorStreamFactory.ZSTANDARD -> ZSTD;
+                case CompressorStreamFactory.GZIP -> GZIP;
+                case CompressorStreamFactory.XZ -> XZ;
+                case CompressorStreamFactory.BZIP2 -> BZIP2;
+                case CompressorStreamFactory.LZ4_FRAMED -> LZ4;
+                default -> OTHER;
+            };
+        } catch (CompressorException _) {
+            return ZipArchiveInputStream.matches(start, start.length)
+                    ? ZIP
+                    : TarArchiveInputStream.matches(start, start.length) ? TAR : OTHER;
         }
-        int magic = start.length < Integer.BYTES
-                ? 0
-                : ByteBuffer.wrap(start).order(ByteOrder.LITTLE_ENDIAN).getInt();
-        if (magic == ZSTD_FRAME || isSkippableFrame(magic)) {
-            return ZSTD;
-        }
-        return (magic & 0xffffff) == GZIP_START ? GZIP : OTHER;
+    }
+
+    /** Returns the first bytes of a stream without consuming them. */
+    public static byte[] peek(BufferedInputStream stream) throws IOException {
+        stream.mark(PREFIX_LENGTH);
+        var start = stream.readNBytes(PREFIX_LENGTH);
+        stream.reset();
+        return start;
     }
 }

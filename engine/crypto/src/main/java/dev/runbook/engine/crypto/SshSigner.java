@@ -6,10 +6,10 @@ import com.hierynomus.sshj.common.KeyDecryptionFailedException;
 import com.hierynomus.sshj.userauth.fido.SecurityKeyPrivateKey;
 import com.hierynomus.sshj.userauth.keyprovider.OpenSSHKeyV1KeyFile;
 import dev.runbook.api.model.SensitiveString;
+import dev.runbook.engine.formats.io.TextFile;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -40,14 +40,7 @@ public final class SshSigner {
 
     /** Reads an Ed25519, ECDSA or RSA private key from a file. */
     public static SshSigner read(Path file, Optional<SensitiveString> passphrase) throws BackupCryptoException {
-        String text;
-        try {
-            text = Files.readString(file);
-        } catch (IOException e) {
-            throw createInvalidKeyError(
-                    "cannot read the signing key " + file + " (" + e.getClass().getSimpleName() + ")",
-                    "check the path and the file permissions");
-        }
+        var text = TextFile.read(file, "the signing key " + file, BackupCryptoException::ofKeyFile);
         return parse(text, file.toString(), passphrase);
     }
 

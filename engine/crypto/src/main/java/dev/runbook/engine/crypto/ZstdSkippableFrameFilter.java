@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import org.apache.commons.compress.compressors.zstandard.ZstdUtils;
 
 /**
  * Removes skippable frames, which pzstd writes, from a zstd stream (RFC 8878, section 3.1). The zstd library skips such
@@ -13,6 +14,10 @@ import java.nio.ByteOrder;
 final class ZstdSkippableFrameFilter extends BulkInputStream {
     private static final int MAX_HEADER_LENGTH = 18;
     private static final int MAGIC = 4;
+
+    /** The first of the 16 magic numbers of skippable frames. */
+    private static final int SKIPPABLE_FRAME = 0x184d2a50;
+
     private static final int BLOCK_HEADER = 3;
     private static final int RLE = 1;
     private static final int[] DICTIONARY_ID = {0, 1, 2, 4};
@@ -78,13 +83,13 @@ final class ZstdSkippableFrameFilter extends BulkInputStream {
         if (!readHeaderBytes(MAGIC)) {
             return headerEnd > 0;
         }
-        if (FileFormat.isSkippableFrame(readLittleEndianInt(0, MAGIC))) {
+        if ((readLittleEndianInt(0, MAGIC) & ~0xf) == SKIPPABLE_FRAME) {
             readHeaderBytes(MAGIC);
             source.skipNBytes(Integer.toUnsignedLong(readLittleEndianInt(MAGIC, MAGIC)));
             headerEnd = 0;
             return true;
         }
-        if (FileFormat.detect(header) != FileFormat.ZSTD || !readHeaderBytes(1)) {
+        if (!ZstdUtils.matches(header, MAGIC) || !readHeaderBytes(1)) {
             return passThroughRemainingBytes();
         }
         int descriptor = header[MAGIC];

@@ -134,11 +134,15 @@ class BackupCryptoExceptionTest {
         assertThat(captureFailure(() -> readIdentityFile("hunter2")))
                 .contains("not an age X25519 identity")
                 .doesNotContain("hunter2");
+        assertThat(readIdentityFile("\uFEFF# mine\r\n" + KEY.identity().reveal() + "\r\n"))
+                .isEqualTo(KEY.identities());
+        assertThat(captureFailure(() -> AgeRecipients.of(List.of("\uFEFF" + KEY.publicKey()))))
+                .contains("U+FEFF (byte order mark)");
         assertThat(captureFailure(() -> readIdentityFile("# nothing"))).contains("contains no identity");
         assertThat(captureFailure(() -> readIdentityFile("age-encryption.org/v1\n-> scrypt")))
                 .contains("is itself encrypted");
         assertThat(captureFailure(() -> AgeDecryptionKeys.read(directory.resolve("none"))))
-                .contains("none (NoSuchFile");
+                .contains("none does not exist");
         assertThat(KEY.identities()
                         .withPassphrase(new SensitiveString("hunter2"))
                         .toString())

@@ -2,6 +2,7 @@ package dev.runbook.engine.language;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.ValueType;
+import dev.runbook.engine.formats.io.TextFile;
 import dev.runbook.engine.formats.yaml.YamlDialect;
 import dev.runbook.engine.formats.yaml.YamlDocument;
 import dev.runbook.engine.formats.yaml.YamlValue;
@@ -11,7 +12,6 @@ import dev.runbook.engine.language.RunbookLoadRequest.InputArgument;
 import dev.runbook.engine.language.inventory.WrittenSecrets;
 import dev.runbook.engine.language.inventory.sops.SopsDecryptor;
 import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
-import dev.runbook.engine.language.inventory.source.TextFile;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -96,11 +96,9 @@ final class CommandLineValues {
         var text = provided.text().strip();
         var equals = text.indexOf('=');
         if (text.startsWith("@")) {
-            var path = environment.resolvePath(text.substring(1));
-            switch (TextFile.read(path, text.substring(1))) {
-                case TextFile.UnreadableFile(var problem) -> problems.accept(problem);
-                case TextFile.FileContents(var name, var content) -> readMapping(name, content);
-            }
+            var name = text.substring(1);
+            TextFile.readSource(environment.resolvePath(name), name, problems)
+                    .ifPresent(content -> readMapping(name, content));
         } else if (text.startsWith("{")) {
             readMapping(provided.origin(), text);
         } else if (equals > 0) {

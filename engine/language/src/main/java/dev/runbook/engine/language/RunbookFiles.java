@@ -1,6 +1,7 @@
 package dev.runbook.engine.language;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.engine.formats.io.TextFile;
 import dev.runbook.engine.formats.text.SpellingSuggester;
 import dev.runbook.engine.formats.yaml.YamlDialect;
 import dev.runbook.engine.formats.yaml.YamlDocument;
@@ -10,7 +11,6 @@ import dev.runbook.engine.formats.yaml.YamlValue.MappingEntry;
 import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
 import dev.runbook.engine.language.ansible.AnsibleEquivalents;
 import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
-import dev.runbook.engine.language.inventory.source.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -151,28 +151,23 @@ final class RunbookFiles {
     }
 
     private Optional<Mapping> parseRunbookFile(Path path, String name, boolean isMain, Consumer<Problem> readProblems) {
-        return switch (TextFile.read(path, name)) {
-            case TextFile.UnreadableFile(var problem) -> {
-                readProblems.accept(problem);
-                yield Optional.empty();
-            }
-            case TextFile.FileContents(var _, var content) -> {
-                var document = YamlDocument.parse(name, content, YamlDialect.RUNBOOK);
-                if (isMain
-                        && document.root().orElse(null) instanceof YamlValue.Sequence list
-                        && list.items().stream().anyMatch(RunbookFiles::isPlay)) {
-                    var file = YamlDocument.createStringScalar(name, name);
-                    yield Optional.of(new Mapping(
-                            file.position(), List.of(new MappingEntry(file.withText(AnsibleContent.PLAYBOOK), file))));
-                }
-                document.problems().forEach(problems);
-                // Without quotes, YAML reads {{ x }} as a mapping, which would cause a second error.
-                yield document.problems().stream()
-                                .anyMatch(problem -> problem.code().equals("yaml-key"))
-                        ? Optional.empty()
-                        : document.root().flatMap(this::checkStructure);
-            }
-        };
+        var content = TextFile.readSource(path, name, readProblems);
+        if (content.isEmpty()) {
+            return Optional.empty();
+        }
+        var document = YamlDocument.parse(name, content.get(), YamlDialect.RUNBOOK);
+        if (isMain
+                && document.root().orElse(null) instanceof YamlValue.Sequence list
+                && list.items().stream().anyMatch(RunbookFiles::isPlay)) {
+            var file = YamlDocument.createStringScalar(name, name);
+            return Optional.of(new Mapping(
+                    file.position(), List.of(new MappingEntry(file.withText(AnsibleContent.PLAYBOOK), file))));
+        }
+        document.problems().forEach(problems);
+        // Without quotes, YAML reads {{ x }} as a mapping, which would cause a second error.
+        return document.problems().stream().anyMatch(problem -> problem.code().equals("yaml-key"))
+                ? Optional.empty()
+                : document.root().flatMap(this::checkStructure);
     }
 
     private static boolean isPlay(YamlValue item) {

@@ -1,9 +1,9 @@
 package dev.runbook.engine.formats.ssh;
 
 import dev.runbook.api.model.CommandText;
+import dev.runbook.engine.formats.io.TextFile;
 import dev.runbook.engine.formats.text.PathGlob;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -116,9 +116,11 @@ public final class SshConfigFile {
         }
         List<String> lines;
         try {
-            lines = Files.readAllLines(file, StandardCharsets.ISO_8859_1);
+            lines = TextFile.read(file, file.toString(), problem -> new IOException(problem.summary()))
+                    .lines()
+                    .toList();
         } catch (IOException e) {
-            problems.add("cannot read " + file + " (" + e.getClass().getSimpleName() + ")");
+            problems.add(String.valueOf(e.getMessage()));
             return;
         }
         var state = enclosing;

@@ -1,7 +1,9 @@
 package dev.runbook.engine.formats.yaml;
 
+import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.model.SourcePosition;
+import dev.runbook.engine.formats.text.InvisibleCharacters;
 import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
 import dev.runbook.engine.formats.yaml.YamlValue.ScalarKind;
 import dev.runbook.engine.formats.yaml.YamlValue.ScalarStyle;
@@ -52,21 +54,17 @@ public final class SourceText {
             var known = masked;
             if (known == null) {
                 known = SecretMasker.replaceSecrets(
-                        text, value -> DECLARATION.matcher(value).matches() ? value : "*".repeat(value.length()));
+                        text.replace('\u00a0', ' '),
+                        value -> DECLARATION.matcher(value).matches() ? value : "*".repeat(value.length()));
                 masked = known;
             }
             return known;
         }
     }
 
-    SourceText(String file, String text) {
+    public SourceText(String file, String text) {
         this.file = file;
         lines = Stream.of(LINE_BREAK.split(text, -1)).map(SourceLine::new).toList();
-    }
-
-    /** Returns the content of a file without its byte order mark. */
-    public static SourceText ofFile(String file, String text) {
-        return new SourceText(file, text.startsWith("\uFEFF") ? text.substring(1) : text);
     }
 
     /** Creates a YAML scalar for a value from a non-YAML file. All of its characters share one source position. */
@@ -98,6 +96,19 @@ public final class SourceText {
                 shownColumn + 1,
                 Math.max(1, length),
                 lines.get(shownLine).getMaskedText());
+    }
+
+    /** Returns the error for the first invisible character in the given zero-based lines, if there is one. */
+    public Optional<Problem> findInvisibleCharacter(String code, int... numbers) {
+        for (int number : numbers) {
+            var found = InvisibleCharacters.PATTERN.matcher(line(number));
+            if (found.find()) {
+                var hint = InvisibleCharacters.HINT + ". To keep it, quote the value";
+                return InvisibleCharacters.describeFirst(found.group())
+                        .map(name -> Problem.at(position(number, found.start(), 1), code, "found " + name, hint));
+            }
+        }
+        return Optional.empty();
     }
 
     public String line(int line) {

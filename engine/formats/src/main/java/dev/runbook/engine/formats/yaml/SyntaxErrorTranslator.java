@@ -2,6 +2,7 @@ package dev.runbook.engine.formats.yaml;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SourcePosition;
+import dev.runbook.engine.formats.text.InvisibleCharacters;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,6 +25,12 @@ final class SyntaxErrorTranslator {
         var at = error.getProblemMark().map(source::positionAt).orElseGet(() -> source.position(0, 0, 1));
         var opened = error.getContextMark().map(source::positionAt).orElse(at);
 
+        // The parser often fails only in the line after such a character.
+        var invisible = source.findInvisibleCharacter(
+                "yaml-syntax", opened.line() - 1, Math.max(0, at.line() - 2), at.line() - 1);
+        if (invisible.isPresent()) {
+            return invisible.get();
+        }
         if (message.startsWith("found character '\\t")) {
             return Problem.at(at, "yaml-tab", "tabs cannot be used for indentation in YAML", "indent with spaces");
         }
@@ -87,7 +94,9 @@ final class SyntaxErrorTranslator {
         var line = (int) before.chars().filter(character -> character == '\n').count();
         return createProblem(
                 source.position(line, before.length() - before.lastIndexOf('\n') - 1, 1),
-                String.format("the character U+%04X is not allowed in YAML", error.getCodePoint()),
+                InvisibleCharacters.describeFirst(Character.toString(error.getCodePoint()))
+                                .orElse("the character U+%04X".formatted(error.getCodePoint()))
+                        + " is not allowed in YAML",
                 "remove the character, or use an escape sequence in a double-quoted string");
     }
 

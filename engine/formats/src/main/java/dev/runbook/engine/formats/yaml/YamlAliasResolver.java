@@ -66,7 +66,7 @@ final class YamlAliasResolver {
     private void countValues(int values, SourcePosition position) {
         valueCount += values;
         if (valueCount > MAXIMUM_VALUES) {
-            throw new YamlLimitException(Problem.at(
+            throw new YamlAbortException(Problem.at(
                     position,
                     "yaml-too-large",
                     "the document exceeds the limit of " + MAXIMUM_VALUES

@@ -36,37 +36,36 @@ public record YamlDocument(Optional<YamlValue> root, List<Problem> problems) {
      * where a token ends, the style of a scalar, or custom tags.
      */
     public static YamlDocument parse(String file, String text, YamlDialect dialect) {
-        var withoutBom = text.startsWith("\uFEFF") ? text.substring(1) : text;
-        if (withoutBom.length() > MAXIMUM_CHARACTERS) {
+
+        if (text.length() > MAXIMUM_CHARACTERS) {
             var problem = Problem.at(
                     new SourceText(file, "").position(0, 0, 1),
                     "yaml-too-large",
-                    "the file has " + withoutBom.length() + " characters, which exceeds the limit of "
-                            + MAXIMUM_CHARACTERS,
+                    "the file has " + text.length() + " characters, which exceeds the limit of " + MAXIMUM_CHARACTERS,
                     "check that you specified the correct file");
             return new YamlDocument(Optional.empty(), List.of(problem));
         }
-        var source = new SourceText(file, withoutBom);
+        var source = new SourceText(file, text);
         var settings = LoadSettings.builder()
                 .setLabel(file)
                 .setUseMarks(true)
                 .setCodePointLimit(MAXIMUM_CHARACTERS)
                 // Use one buffer, because snakeyaml-engine 3.0.1 fails if a buffer ends inside a surrogate pair.
-                .setBufferSize(withoutBom.length() + 1)
+                .setBufferSize(text.length() + 1)
                 .build();
         var problems = new ArrayList<Problem>();
         try {
             var events = new Parse(settings)
-                    .parseString(replaceJsonIndentation(withoutBom))
+                    .parseString(replaceJsonIndentation(text))
                     .iterator();
             var root = new YamlTreeBuilder(source, dialect, problems::add).buildDocument(events);
             return new YamlDocument(root, problems);
         } catch (MarkedYamlEngineException syntax) {
             problems.add(SyntaxErrorTranslator.translateError(syntax, source));
-        } catch (YamlLimitException limit) {
-            problems.add(limit.problem());
+        } catch (YamlAbortException abort) {
+            problems.add(abort.problem());
         } catch (ReaderException character) {
-            problems.add(SyntaxErrorTranslator.translateInvalidCharacter(withoutBom, character, source));
+            problems.add(SyntaxErrorTranslator.translateInvalidCharacter(text, character, source));
         }
         return new YamlDocument(Optional.empty(), problems);
     }

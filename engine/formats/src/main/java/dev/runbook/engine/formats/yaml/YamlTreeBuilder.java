@@ -2,6 +2,7 @@ package dev.runbook.engine.formats.yaml;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SourcePosition;
+import dev.runbook.engine.formats.text.InvisibleCharacters;
 import dev.runbook.engine.formats.yaml.YamlValue.Mapping;
 import dev.runbook.engine.formats.yaml.YamlValue.MappingEntry;
 import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
@@ -16,6 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.snakeyaml.engine.v2.events.AliasEvent;
 import org.snakeyaml.engine.v2.events.CollectionEndEvent;
 import org.snakeyaml.engine.v2.events.Event;
@@ -36,6 +39,10 @@ final class YamlTreeBuilder {
     private static final Set<String> CORE_TAGS = Set.of("str", "int", "float", "bool", "null", "map", "seq");
 
     private static final int MAXIMUM_DEPTH = 64;
+
+    /** Matches an invisible character in a place where a space would not have become a part of the scalar. */
+    private static final Pattern FALSE_SPACE =
+            Pattern.compile("^(?:-|\\S*:)?X|X(?:#|$)".replace("X", InvisibleCharacters.ANY));
 
     private final SourceText source;
     private final YamlDialect dialect;
@@ -88,7 +95,7 @@ final class YamlTreeBuilder {
 
     private YamlValue build(Event event, Iterator<Event> events, int depth) {
         if (depth == MAXIMUM_DEPTH) {
-            throw new YamlLimitException(Problem.at(
+            throw new YamlAbortException(Problem.at(
                     getPosition(event),
                     "yaml-syntax",
                     "the nesting exceeds the limit of " + MAXIMUM_DEPTH + " levels",
@@ -124,6 +131,12 @@ final class YamlTreeBuilder {
             case LITERAL, FOLDED -> ScalarStyle.BLOCK;
         };
         var start = getStartMark(event);
+        if (event.isPlain() && FALSE_SPACE.matcher(event.getValue()).find()) {
+            var numbers = IntStream.rangeClosed(
+                    start.getLine(), event.getEndMark().orElseThrow().getLine());
+            throw new YamlAbortException(source.findInvisibleCharacter("yaml-syntax", numbers.toArray())
+                    .orElseThrow());
+        }
         var lines = new YamlScalarSourceMap(
                 source, start.getLine(), source.toUtf16Column(start.getLine(), start.getColumn()));
         return new Scalar(

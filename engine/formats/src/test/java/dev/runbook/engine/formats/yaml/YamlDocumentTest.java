@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class YamlDocumentTest {
     @ParameterizedTest
@@ -100,6 +101,33 @@ class YamlDocumentTest {
         var text = "- &defaults {user: deploy}\n" + "- {<<: *defaults}\n".repeat(2000);
         assertThat(YamlDocument.parse("f", text, YamlDialect.INVENTORY).problems())
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "a:\n  b:_1\n  c: 2",
+                "a:\n  b:_1",
+                "a:\n__b: 1",
+                "a:\n  b: 1_",
+                "a:\n  -_b",
+                "a:\n  b: 1_# c",
+                "a: 1\n_\nb: 2"
+            })
+    void namesNoBreakSpaceThatStandsForSpace(String text) {
+        var document = YamlDocument.parse("f", text.replace('_', '\u00a0'), YamlDialect.INVENTORY);
+        assertThat(document.problems())
+                .map(YamlDocumentTest::formatProblem)
+                .singleElement()
+                .asString()
+                .startsWith("2:")
+                .contains("U+00A0 (no-break space)");
+    }
+
+    @Test
+    void keepsNoBreakSpaceWithinText() {
+        assertThat(parseToString("a: 5\u00a0km\nb: '\u00a0'", YamlDialect.INVENTORY))
+                .isEqualTo("{a=5\u00a0km, b=\u00a0}");
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.runbook.engine.interpreter.playbook;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.Sha256;
 import dev.runbook.api.module.ModuleArguments;
+import dev.runbook.engine.formats.io.TextFile;
 import dev.runbook.engine.formats.yaml.YamlDocument;
 import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
@@ -22,7 +23,6 @@ import dev.runbook.engine.language.inventory.AnsibleSettings;
 import dev.runbook.engine.language.inventory.Inventory;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
-import dev.runbook.engine.language.inventory.source.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -256,11 +256,10 @@ public final class PlaybookFiles {
 
     private String readTextNow(Path path) {
         requireUnencrypted(path);
-        return switch (TextFile.read(path, formatPath(path))) {
-            case TextFile.UnreadableFile(var problem) ->
-                throw JinjaException.of(JinjaException.Kind.UNSUPPORTED, problem);
-            case TextFile.FileContents(var _, var content) -> content;
-        };
+        return TextFile.readContent(path, formatPath(path), problem -> {
+                    throw JinjaException.of(JinjaException.Kind.UNSUPPORTED, problem);
+                })
+                .orElseThrow();
     }
 
     /** Refuses an encrypted file, or a directory that contains such a file. Each stage checks a directory once. */

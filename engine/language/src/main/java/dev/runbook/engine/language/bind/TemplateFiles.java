@@ -2,10 +2,10 @@ package dev.runbook.engine.language.bind;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SourcePosition;
+import dev.runbook.engine.formats.io.TextFile;
 import dev.runbook.engine.formats.yaml.YamlDocument;
 import dev.runbook.engine.language.expression.ExpressionTemplateParser;
 import dev.runbook.engine.language.expression.Template;
-import dev.runbook.engine.language.inventory.source.TextFile;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -18,17 +18,12 @@ import java.util.function.Consumer;
 record TemplateFiles(SourcePosition position, ExpressionTemplateParser parser, int step) {
     /** Parses a template file. Returns empty after reporting an error. */
     Optional<Template> parse(Path path, Consumer<Problem> problems) {
-        return switch (TextFile.read(path, path.toString())) {
-            case TextFile.FileContents(var name, var content) ->
-                parser.withProblems(problems).parseFile(YamlDocument.createStringScalar(name, content), step);
-            case TextFile.UnreadableFile(var problem) -> {
-                problems.accept(Problem.at(
-                        position,
-                        problem.code(),
-                        problem.summary(),
-                        "specify a UTF-8 text file. A relative path starts in the directory of the runbook"));
-                yield Optional.empty();
-            }
-        };
+        var hint = "specify a UTF-8 text file. A relative path starts in the directory of the runbook";
+        return TextFile.readContent(
+                        path,
+                        path.toString(),
+                        problem -> problems.accept(Problem.at(position, problem.code(), problem.summary(), hint)))
+                .flatMap(content -> parser.withProblems(problems)
+                        .parseFile(YamlDocument.createStringScalar(path.toString(), content), step));
     }
 }

@@ -1,13 +1,13 @@
 package dev.runbook.engine.language.inventory;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.engine.formats.io.TextFile;
 import dev.runbook.engine.formats.ssh.SshArguments;
 import dev.runbook.engine.formats.yaml.SourceText;
 import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
 import dev.runbook.engine.formats.yaml.YamlValue.ScalarKind;
 import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
-import dev.runbook.engine.language.inventory.source.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,7 +93,7 @@ public final class AnsibleSettings {
                                             .toUpperCase(Locale.ROOT));
                     var value = environment.ansible().get(name);
                     if (value != null) {
-                        var line = SourceText.ofFile("$" + name, value.isEmpty() ? " " : value);
+                        var line = new SourceText("$" + name, value.isEmpty() ? " " : value);
                         found.put(
                                 setting,
                                 line.createScalar(
@@ -210,13 +210,9 @@ public final class AnsibleSettings {
     }
 
     private Map<String, Scalar> readConfigFile(Path path, Consumer<Problem> problems) {
-        return switch (TextFile.read(path, formatPath(path))) {
-            case TextFile.UnreadableFile(var problem) -> {
-                problems.accept(problem.asWarning());
-                yield Map.of();
-            }
-            case TextFile.FileContents(var name, var content) -> parseSettings(path, SourceText.ofFile(name, content));
-        };
+        return TextFile.readSource(path, formatPath(path), problem -> problems.accept(problem.asWarning()))
+                .map(content -> parseSettings(path, new SourceText(formatPath(path), content)))
+                .orElse(Map.of());
     }
 
     private static Map<String, Scalar> parseSettings(Path path, SourceText text) {
@@ -224,7 +220,7 @@ public final class AnsibleSettings {
         var section = "";
         for (int number = 0; number < text.lineCount(); number++) {
             var line = text.line(number);
-            var parts = line.strip().split("\\s*[=:]\\s*", 2);
+            var parts = line.strip().split("(?U)\\s*[=:]\\s*", 2);
             if (line.strip().startsWith("[") && line.contains("]")) {
                 section =
                         line.substring(line.indexOf('[') + 1, line.indexOf(']')).strip();

@@ -1,6 +1,8 @@
 package dev.runbook.engine.language.inventory;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.engine.crypto.FileFormat;
+import dev.runbook.engine.formats.io.TextFile;
 import dev.runbook.engine.formats.yaml.SourceText;
 import dev.runbook.engine.formats.yaml.YamlDialect;
 import dev.runbook.engine.formats.yaml.YamlDocument;
@@ -10,7 +12,6 @@ import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
 import dev.runbook.engine.formats.yaml.YamlValue.ScalarKind;
 import dev.runbook.engine.language.inventory.sops.AgeInventoryDecryptor;
 import dev.runbook.engine.language.inventory.sops.SopsDecryptor;
-import dev.runbook.engine.language.inventory.source.TextFile;
 import dev.runbook.engine.language.inventory.vault.AnsibleVaultDecryptor;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -143,29 +144,31 @@ final class AnsibleVarsFileLoader {
     }
 
     private void addVariablesFromFile(Path path, Map<String, YamlValue> vars) {
-        var encrypted = AgeInventoryDecryptor.readEncryptedHeader(path, formatPath(path));
-        if (encrypted.isPresent()) {
-            addAgeFile(path, encrypted.get(), vars);
+        var name = formatPath(path);
+        if (FileFormat.detect(path) == FileFormat.AGE) {
+            addAgeFile(
+                    path,
+                    new SourceText(
+                            name, FileFormat.readStart(path).lines().findFirst().orElse("")),
+                    vars);
             return;
         }
-        switch (TextFile.read(path, formatPath(path))) {
-            case TextFile.UnreadableFile(var problem) -> problems.accept(problem);
-            case TextFile.FileContents(var name, var content)
-            when AnsibleVaultDecryptor.isEncrypted(content) -> addVaultFile(name, content, vars);
-            case TextFile.FileContents(var name, var content) -> {
-                var document = YamlDocument.parse(name, content, YamlDialect.INVENTORY);
-                document.problems().forEach(problems);
-                document.root().ifPresent(root -> addVariablesFromDocument(sops.read(root, content), vars));
+        TextFile.readSource(path, name, problems).ifPresent(content -> {
+            if (AnsibleVaultDecryptor.isEncrypted(content)) {
+                addVaultFile(name, content, vars);
+                return;
             }
-        }
+            var document = YamlDocument.parse(name, content, YamlDialect.INVENTORY);
+            document.problems().forEach(problems);
+            document.root().ifPresent(root -> addVariablesFromDocument(sops.read(root, content), vars));
+        });
     }
 
     /** Reads a YAML file. The values of a file that Ansible Vault has encrypted are replaced by placeholders. */
     static Optional<YamlValue> readDocument(
             Path path, String name, Optional<InventoryDecryptor> decryptor, Consumer<Problem> problems) {
-        var file = TextFile.read(path, name);
-        if (!(file instanceof TextFile.FileContents(var _, var content))) {
-            problems.accept(((TextFile.UnreadableFile) file).problem());
+        var content = TextFile.readSource(path, name, problems).orElse(null);
+        if (content == null) {
             return Optional.empty();
         }
         if (!AnsibleVaultDecryptor.isEncrypted(content)) {
@@ -178,7 +181,7 @@ final class AnsibleVarsFileLoader {
         var root = decryptor.flatMap(present -> present.decrypt(content, name)
                 .flatMap(plain ->
                         YamlDocument.parse(name, plain, YamlDialect.INVENTORY).root())
-                .map(plain -> present.hidePlaintext(plain, createPlaceholder(SourceText.ofFile(name, content)))));
+                .map(plain -> present.hidePlaintext(plain, createPlaceholder(new SourceText(name, content)))));
         if (root.isEmpty()) {
             problems.accept(
                     Problem.onCommandLine("vault-password", "cannot decrypt " + name, SecretResolver.DECRYPTION_HINT));
@@ -188,8 +191,8 @@ final class AnsibleVarsFileLoader {
 
     private void addVaultFile(String name, String content, Map<String, YamlValue> vars) {
         var plain = opaque.decrypt(content, name);
-        if (plain.isEmpty() || !addDecryptedVariables(plain.get(), SourceText.ofFile(name, content), vars)) {
-            markUnreadable(SourceText.ofFile(name, content), vars);
+        if (plain.isEmpty() || !addDecryptedVariables(plain.get(), new SourceText(name, content), vars)) {
+            markUnreadable(new SourceText(name, content), vars);
             problems.accept(Problem.onCommandLine(
                             "vault-file",
                             name + " is encrypted with Ansible Vault, so its variables are unknown",

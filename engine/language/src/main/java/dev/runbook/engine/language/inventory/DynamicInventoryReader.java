@@ -1,12 +1,12 @@
 package dev.runbook.engine.language.inventory;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.engine.crypto.FileFormat;
 import dev.runbook.engine.formats.io.SearchPath;
 import dev.runbook.engine.formats.yaml.YamlDialect;
 import dev.runbook.engine.formats.yaml.YamlDocument;
 import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,16 +31,8 @@ record DynamicInventoryReader(
 
     /** Returns whether a file is a script or a binary. The mode does not decide, because some file systems make every file executable. */
     static boolean isProgram(Path file) {
-        if (!Files.isRegularFile(file)) {
-            return false;
-        }
-        try (var in = Files.newInputStream(file)) {
-            var start = new String(in.readNBytes(4), StandardCharsets.ISO_8859_1);
-            return start.startsWith("#!") || start.equals("\177ELF");
-        } catch (IOException _) {
-            // The caller then reads the file as text, and reports the error.
-            return false;
-        }
+        var start = FileFormat.readStart(file);
+        return start.startsWith("#!") || start.startsWith("\177ELF");
     }
 
     void readScript(Path file, String name) {

@@ -2,6 +2,7 @@ package dev.runbook.engine.language.inventory;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SourcePosition;
+import dev.runbook.engine.formats.text.InvisibleCharacters;
 import dev.runbook.engine.formats.text.SpellingSuggester;
 import dev.runbook.engine.formats.yaml.SourceText;
 import dev.runbook.engine.formats.yaml.YamlValue;
@@ -21,6 +22,9 @@ final class IniInventoryParser {
 
     /** Matches a bracketed address followed by a port, which is the notation for IPv6 addresses. */
     private static final Pattern BRACKETED = Pattern.compile("\\[(.+)]:(\\d{1,5})");
+
+    /** Matches the parts of a line in which any character is data. */
+    private static final Pattern DATA = Pattern.compile("\"[^\"]*\"|'[^']*'|#.*");
 
     private static final List<String> KINDS = List.of("children", "hosts", "vars");
 
@@ -50,9 +54,14 @@ final class IniInventoryParser {
         for (var number = 0; number < text.lineCount(); number++) {
             var line = text.line(number);
             var stripped = line.strip();
-            if (!stripped.isEmpty() && ";#".indexOf(stripped.charAt(0)) < 0) {
-                read(number, line.indexOf(stripped), stripped);
+            if (stripped.isEmpty() || ";#".indexOf(stripped.charAt(0)) >= 0) {
+                continue;
             }
+            if (InvisibleCharacters.PATTERN.matcher(stripped).find() && hasFalseSpace(stripped)) {
+                text.findInvisibleCharacter("inventory-structure", number).ifPresent(problems);
+                return;
+            }
+            read(number, line.indexOf(stripped), stripped);
         }
         children.forEach((name, position) ->
                 requireDefinedGroup(name, position, "group " + name + " is not defined in any section"));
@@ -83,6 +92,14 @@ final class IniInventoryParser {
             case VARS -> readVariableLine(number, column, line);
             case UNKNOWN -> {}
         }
+    }
+
+    /** Returns whether an invisible character would change a name or the edge of a value. */
+    private boolean hasFalseSpace(String line) {
+        var syntax = DATA.matcher(line).replaceAll("_");
+        return InvisibleCharacters.PATTERN
+                .matcher(state == ParserState.VARS ? syntax.replaceFirst("(=\\s*.).*(.)", "$1$2") : syntax)
+                .find();
     }
 
     private static boolean isHostLine(String line) {

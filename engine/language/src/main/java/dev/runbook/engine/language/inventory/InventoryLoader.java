@@ -2,6 +2,8 @@ package dev.runbook.engine.language.inventory;
 
 import dev.runbook.api.model.ConfigurationConventions;
 import dev.runbook.api.model.Problem;
+import dev.runbook.engine.crypto.FileFormat;
+import dev.runbook.engine.formats.io.TextFile;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig;
 import dev.runbook.engine.formats.ssh.SshArguments;
 import dev.runbook.engine.formats.yaml.SourceText;
@@ -13,7 +15,6 @@ import dev.runbook.engine.language.inventory.sops.AgeInventoryDecryptor;
 import dev.runbook.engine.language.inventory.sops.SopsDecryptor;
 import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
 import dev.runbook.engine.language.inventory.source.SudoPasswordAvailability;
-import dev.runbook.engine.language.inventory.source.TextFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -160,7 +161,7 @@ public final class InventoryLoader {
     }
 
     private void read(Path path, String name, UnresolvedInventory draft, boolean fromDirectory) {
-        if (AgeInventoryDecryptor.readEncryptedHeader(path, name).isPresent()) {
+        if (FileFormat.detect(path) == FileFormat.AGE) {
             problems.accept(Problem.onCommandLine(
                     "inventory-encrypted",
                     name
@@ -177,18 +178,15 @@ public final class InventoryLoader {
             dynamic.readScript(path, name);
             return;
         }
-        switch (TextFile.read(path, name)) {
-            case TextFile.UnreadableFile(var problem) -> problems.accept(problem);
-            case TextFile.FileContents(var file, var content) -> {
-                if (file.endsWith(".toml")) {
-                    dynamic.readThroughAnsible(file, "inventory-toml", /* needsVariableFiles= */ false);
-                } else if (file.endsWith(".ini")) {
-                    new IniInventoryParser(draft, SourceText.ofFile(file, content), problems).read();
-                } else {
-                    readWithFormatDetection(file, content, draft, fromDirectory);
-                }
+        TextFile.readSource(path, name, problems).ifPresent(content -> {
+            if (name.endsWith(".toml")) {
+                dynamic.readThroughAnsible(name, "inventory-toml", /* needsVariableFiles= */ false);
+            } else if (name.endsWith(".ini")) {
+                new IniInventoryParser(draft, new SourceText(name, content), problems).read();
+            } else {
+                readWithFormatDetection(name, content, draft, fromDirectory);
             }
-        }
+        });
     }
 
     /** Reads an inventory file whose format is detected from its content. Like Ansible, tries YAML and then INI. */
@@ -215,7 +213,7 @@ public final class InventoryLoader {
         var isYaml = root instanceof YamlValue.Mapping || (root instanceof YamlValue.Scalar scalar && scalar.isNull());
         var isNamedYaml = YAML_EXTENSIONS.stream().anyMatch(file::endsWith);
         if (!isYaml && (!isNamedYaml || INI_SECTION.matcher(content).find())) {
-            new IniInventoryParser(draft, SourceText.ofFile(file, content), problems).read();
+            new IniInventoryParser(draft, new SourceText(file, content), problems).read();
             return;
         }
         document.problems().forEach(problems);

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class InventoryLoaderTest {
     @TempDir
@@ -101,6 +102,24 @@ class InventoryLoaderTest {
                 .extracting(Problem::summary)
                 .asString()
                 .contains(reason);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"h_port=1", "_h", "[web]_", "[all:vars]\nv_=1", "[all:vars]\nv=_1", "[all:vars]\nv=abc_"})
+    void namesNoBreakSpaceInIniInventory(String text) throws IOException {
+        write("hosts.ini", text.replace('_', '\u00a0'));
+        load("hosts.ini");
+        assertThat(problems)
+                .singleElement()
+                .extracting(Problem::summary)
+                .asString()
+                .contains("no-break space");
+    }
+
+    @Test
+    void keepsNoBreakSpaceWithinIniValue() throws IOException {
+        write("hosts.ini", "\uFEFFh a='x_y' # _\n[all:vars]\nb=5_km\n".replace('_', '\u00a0'));
+        assertThat(formatVariables(load("hosts.ini"), "h")).isEqualTo("{b=5\u00a0km, a=x\u00a0y}");
     }
 
     /** The expected values are those of Python's literal_eval, with bytes decoded as Ansible decodes them. */

@@ -27,7 +27,7 @@ class PythonCompatibilityTest {
         List<String> mismatches = new ArrayList<>();
         for (var example : readExamples("python-literals.jsonl")) {
             var text = example.get("text").asString();
-            var lines = SourceText.ofFile("hosts", text);
+            var lines = new SourceText("hosts", text);
             var position = lines.position(0, 0, Math.max(1, text.length()));
             var plain = PythonLiteralParser.parse(text, (content, kind) -> lines.createScalar(position, content, kind))
                     .toJavaValue();

@@ -50,7 +50,11 @@ final class LocalChannel implements RemoteProcessChannel {
 
     static LocalChannel start(String command, LocalEnvironment environment) throws IOException {
         var channel = new LocalChannel();
-        var line = new CommandLine("sh").addArguments(new String[] {"-c", NEW_SESSION_SCRIPT, "sh", command}, false);
+        // Without variables of its own, the process would inherit the locale that the launcher has set for the JVM.
+        var locale = environment.readVariables().get("LC_ALL");
+        var line = new CommandLine("env")
+                .addArgument(locale == null ? "-uLC_ALL" : "LC_ALL=" + locale, false)
+                .addArguments(new String[] {"sh", "-c", NEW_SESSION_SCRIPT, "sh", command}, false);
         var builder = DaemonExecutor.builder();
         if (!environment.equals(LocalEnvironment.INHERITED)) {
             builder.setWorkingDirectory(environment.directory().toAbsolutePath());

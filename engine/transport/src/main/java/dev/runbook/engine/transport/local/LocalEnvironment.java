@@ -15,6 +15,13 @@ public record LocalEnvironment(Optional<Map<String, String>> variables, Path dir
     /** The environment of this process. */
     public static final LocalEnvironment INHERITED = new LocalEnvironment(Optional.empty(), Path.of(""));
 
+    /**
+     * The launchers replace {@code LC_ALL} to make the JVM use UTF-8. This property has the caller's value after an equals
+     * sign, or is empty if the caller had none.
+     */
+    private static final Optional<String> CALLER_LOCALE =
+            Optional.ofNullable(System.getProperty("runbook.callerLocale"));
+
     /** Returns a builder for a process that starts in this environment. */
     public ProcessBuilder createProcessBuilder(String... command) {
         var builder = new ProcessBuilder(command);
@@ -24,6 +31,9 @@ public record LocalEnvironment(Optional<Map<String, String>> variables, Path dir
         if (variables.isPresent()) {
             builder.environment().clear();
             builder.environment().putAll(variables.get());
+        } else {
+            CALLER_LOCALE.ifPresent(saved ->
+                    builder.environment().compute("LC_ALL", (_, _) -> saved.isEmpty() ? null : saved.substring(1)));
         }
         return builder;
     }

@@ -4,9 +4,9 @@ import com.hierynomus.sshj.common.KeyDecryptionFailedException;
 import com.hierynomus.sshj.userauth.fido.SecurityKeyPrivateKey;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.SensitiveString;
+import dev.runbook.engine.formats.io.TextFile;
 import dev.runbook.engine.transport.UnusableCredentialsException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
@@ -87,12 +87,14 @@ final class PrivateKeyLoader {
 
     private static KeyProvider readPrivateKey(Path path, Optional<SensitiveString> passphrase)
             throws UnusableKeyException {
-        checkFileAccess(path);
+        var text = TextFile.read(
+                path, path.toString(), problem -> new UnusableKeyException(problem.summary(), CHOOSE_KEY_HINT));
+        checkPermissions(path);
         try (var client = new SSHClient(new SshConfig())) {
             var finder = passphrase
                     .map(secret -> PasswordUtils.createOneOff(secret.reveal().toCharArray()))
                     .orElse(null);
-            var file = client.loadKeys(path.toString(), finder);
+            var file = client.loadKeys(text, null, finder);
             var pair = new KeyPair(file.getPublic(), file.getPrivate());
             if (pair.getPrivate() instanceof SecurityKeyPrivateKey) {
                 throw new UnsupportedOperationException("signing requires the hardware security key");
@@ -105,7 +107,7 @@ final class PrivateKeyLoader {
                     true);
         } catch (IOException | RuntimeException e) {
             // sshj reports an unreadable private key with many different exceptions, which mention padding or ASN.1.
-            if (!(e instanceof KeyDecryptionFailedException) && !hasEncryptedMarker(path)) {
+            if (!(e instanceof KeyDecryptionFailedException) && !text.contains("ENCRYPTED")) {
                 throw new UnusableKeyException(
                         path + " is not a supported private key (" + e.getMessage() + ")", CHOOSE_KEY_HINT);
             }
@@ -121,13 +123,7 @@ final class PrivateKeyLoader {
         }
     }
 
-    private static void checkFileAccess(Path path) throws UnusableKeyException {
-        if (!Files.exists(path)) {
-            throw new UnusableKeyException(path + " does not exist", "check ansible_ssh_private_key_file");
-        }
-        if (!Files.isReadable(path)) {
-            throw new UnusableKeyException(path + " is not readable by the current user", CHOOSE_KEY_HINT);
-        }
+    private static void checkPermissions(Path path) throws UnusableKeyException {
         try {
             var permissions = Files.getPosixFilePermissions(path);
             // Like OpenSSH, skip the permission check if another user owns the key file, as when a container or systemd
@@ -140,18 +136,6 @@ final class PrivateKeyLoader {
             }
         } catch (IOException e) {
             throw new UnusableKeyException(path + ": " + e.getMessage(), CHOOSE_KEY_HINT);
-        }
-    }
-
-    /**
-     * Returns whether a key file has the ENCRYPTED header of older formats, for which sshj throws no specific
-     * exception.
-     */
-    private static boolean hasEncryptedMarker(Path path) {
-        try {
-            return Files.readString(path, StandardCharsets.ISO_8859_1).contains("ENCRYPTED");
-        } catch (IOException e) {
-            return false;
         }
     }
 }

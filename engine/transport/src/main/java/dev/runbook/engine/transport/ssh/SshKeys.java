@@ -1,9 +1,9 @@
 package dev.runbook.engine.transport.ssh;
 
+import dev.runbook.engine.crypto.BackupCryptoException;
+import dev.runbook.engine.formats.io.TextFile;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
@@ -85,8 +85,9 @@ final class SshKeys {
      */
     static Optional<byte[]> readPublicKey(Path file) {
         try {
-            var fields =
-                    Files.readString(file, StandardCharsets.ISO_8859_1).strip().split("\\s+", 3);
+            var fields = TextFile.read(file, file.toString(), BackupCryptoException::ofKeyFile)
+                    .strip()
+                    .split("\\s+", 3);
             return fields.length > 1 ? Optional.of(Base64.getDecoder().decode(fields[1])) : Optional.empty();
         } catch (IOException | IllegalArgumentException e) {
             return Optional.empty();

@@ -1,15 +1,11 @@
 package dev.runbook.engine.language.inventory.sops;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SourcePosition;
 import dev.runbook.engine.crypto.BackupCryptoException;
 import dev.runbook.engine.crypto.DecodingStreams;
-import dev.runbook.engine.formats.yaml.SourceText;
+import dev.runbook.engine.formats.io.TextFile;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,8 +14,7 @@ import java.util.function.Consumer;
 
 /** Decrypts variables files that are entirely encrypted with age. */
 public final class AgeInventoryDecryptor {
-    private static final int MAX_HEADER_BYTES = 64;
-    private static final int MAX_PLAINTEXT_BYTES = 16 << 20;
+
     private static final String IDENTITY_HINT =
             "set SOPS_AGE_KEY_FILE to an age identity file that can decrypt the data";
 
@@ -50,39 +45,12 @@ public final class AgeInventoryDecryptor {
         return searchResult.get();
     }
 
-    private byte[] decryptCiphertext(String name, InputStream ciphertext) throws IOException {
-        try (var plain = DecodingStreams.openEncodedOrPlain(
-                name, ciphertext, findIdentities().identities())) {
-            var bytes = plain.readNBytes(MAX_PLAINTEXT_BYTES + 1);
-            if (bytes.length > MAX_PLAINTEXT_BYTES) {
-                throw new BackupCryptoException(
-                        BackupCryptoException.FailureKind.UNSUPPORTED,
-                        "the decrypted content of " + name + " is larger than 16 MiB",
-                        "check that you specified the correct encrypted file, or split the file into smaller files");
-            }
-            return bytes;
-        }
-    }
-
-    /** Returns the first line of a file that is entirely age-encrypted, or empty for any other file. */
-    public static Optional<SourceText> readEncryptedHeader(Path path, String name) {
-        try (var in = Files.newInputStream(path)) {
-            var start = in.readNBytes(MAX_HEADER_BYTES);
-            return DecodingStreams.hasAgeHeader(start)
-                    ? Optional.of(SourceText.ofFile(
-                            name,
-                            new String(start, ISO_8859_1).lines().findFirst().orElse("")))
-                    : Optional.empty();
-        } catch (IOException e) {
-            // Ignore the I/O error here. The inventory loader reports it when it reads the file.
-            return Optional.empty();
-        }
-    }
-
     /** Returns the plaintext of a fully age-encrypted file. On failure, reports the error and returns empty. */
     public Optional<String> decryptFile(Path path, SourcePosition position) {
-        try (var in = Files.newInputStream(path)) {
-            return Optional.of(new String(decryptCiphertext(position.file(), in), UTF_8));
+        try (var in = Files.newInputStream(path);
+                var plain = DecodingStreams.openEncodedOrPlain(
+                        position.file(), in, findIdentities().identities())) {
+            return Optional.of(TextFile.decode(plain));
         } catch (BackupCryptoException e) {
             problems.accept(Problem.at(
                             position,
@@ -92,11 +60,7 @@ public final class AgeInventoryDecryptor {
                             isMissingIdentity(e) ? IDENTITY_HINT : e.hint())
                     .asWarning());
         } catch (IOException e) {
-            problems.accept(Problem.at(
-                    position,
-                    "file-unreadable",
-                    "cannot read " + position.file() + ": " + e.getMessage(),
-                    "check the file permissions"));
+            problems.accept(TextFile.describe(e, path, "the decrypted content of " + position.file()));
         }
         return Optional.empty();
     }

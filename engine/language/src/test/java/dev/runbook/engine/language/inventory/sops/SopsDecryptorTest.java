@@ -58,7 +58,7 @@ class SopsDecryptorTest {
 
         variables.remove("SOPS_AGE_KEY_CMD");
         assertThat(decrypt(file)).isEmpty();
-        assertProblem("sops-key", "cannot read the identity file");
+        assertProblem("sops-key", "typo does not exist");
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.runbook.etcd.backup.catalog;
 import dev.runbook.engine.crypto.AgeDecryptionKeys;
 import dev.runbook.engine.crypto.BackupCryptoException;
 import dev.runbook.engine.crypto.DecodingStreams;
+import dev.runbook.engine.crypto.FileFormat;
 import dev.runbook.engine.formats.text.ByteSizeFormatter;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.snapshot.SnapshotFile;
@@ -13,8 +14,8 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.HexFormat;
-import java.util.Optional;
 import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.ZipEntry;
@@ -28,26 +29,21 @@ import org.apache.commons.compress.archivers.zip.ZipArchiveInputStream;
  * writes a tar.gz file that also has certificates and manifests. The names of entries are never used as paths.
  */
 public final class SnapshotUnpacker {
-    private static final int TAR_HEADER_BYTES = 512;
 
     /** The magic number that follows the 16-byte header of the first page (bbolt: internal/common/types.go). */
     private static final byte[] BBOLT_MAGIC = HexFormat.of().parseHex("edda0ced");
 
     private SnapshotUnpacker() {}
 
-    public static boolean isPacked(Path file) throws IOException {
-        try (var bytes = new BufferedInputStream(Files.newInputStream(file))) {
-            return DecodingStreams.isCompressedOrEncrypted(file)
-                    || openArchive(bytes).isPresent();
-        }
+    public static boolean isPacked(Path file) {
+        return EnumSet.of(FileFormat.AGE, FileFormat.ZSTD, FileFormat.GZIP, FileFormat.ZIP, FileFormat.TAR)
+                .contains(FileFormat.detect(file));
     }
 
     /** Opens a snapshot that may be packed. The unpacked copy is unlinked as soon as it is open. */
     public static SnapshotFile openUnencrypted(Path file) throws IOException, InvalidSnapshotException {
-        try (var bytes = new BufferedInputStream(Files.newInputStream(file))) {
-            if (DecodingStreams.hasAgeHeader(peek(bytes)) || !isPacked(file)) {
-                return SnapshotFile.open(file);
-            }
+        if (FileFormat.detect(file) == FileFormat.AGE || !isPacked(file)) {
+            return SnapshotFile.open(file);
         }
         var directory = Files.createTempDirectory("runbook-snapshot");
         var copy = directory.resolve("db");
@@ -67,7 +63,11 @@ public final class SnapshotUnpacker {
         try (var source = Files.newInputStream(file);
                 var plain = new BufferedInputStream(
                         DecodingStreams.openEncodedOrPlain(file.toString(), source, identities))) {
-            var archive = openArchive(plain).orElse(null);
+            ArchiveInputStream<?> archive = switch (FileFormat.detect(FileFormat.peek(plain))) {
+                case ZIP -> new ZipArchiveInputStream(plain);
+                case TAR -> new TarArchiveInputStream(plain);
+                default -> null;
+            };
             if (archive == null) {
                 copy(plain, target);
                 return;
@@ -77,7 +77,7 @@ public final class SnapshotUnpacker {
             var checksum = new CRC32();
             for (ArchiveEntry header; (header = archive.getNextEntry()) != null; ) {
                 var entry = new BufferedInputStream(archive);
-                var start = peek(entry);
+                var start = FileFormat.peek(entry);
                 if (start.length >= 20 && Arrays.equals(start, 16, 20, BBOLT_MAGIC, 0, 4) && ++databases == 1) {
                     database = header;
                     copy(new CheckedInputStream(entry, checksum), target);
@@ -115,22 +115,5 @@ public final class SnapshotUnpacker {
                         () -> new IOException("the decompressed data exceeds " + ByteSizeFormatter.format(limit)
                                 + " and would fill the disk")),
                 target);
-    }
-
-    private static Optional<ArchiveInputStream<?>> openArchive(BufferedInputStream bytes) throws IOException {
-        var start = peek(bytes);
-        if (ZipArchiveInputStream.matches(start, start.length)) {
-            return Optional.of(new ZipArchiveInputStream(bytes));
-        }
-        return TarArchiveInputStream.matches(start, start.length)
-                ? Optional.of(new TarArchiveInputStream(bytes))
-                : Optional.empty();
-    }
-
-    private static byte[] peek(BufferedInputStream bytes) throws IOException {
-        bytes.mark(TAR_HEADER_BYTES);
-        var start = bytes.readNBytes(TAR_HEADER_BYTES);
-        bytes.reset();
-        return start;
     }
 }

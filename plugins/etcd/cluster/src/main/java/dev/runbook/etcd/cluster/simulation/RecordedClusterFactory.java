@@ -3,8 +3,8 @@ package dev.runbook.etcd.cluster.simulation;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.hosts.SimulatedNodeFactory;
+import dev.runbook.engine.formats.io.TextFile;
 import dev.runbook.engine.language.inventory.InventoryHost;
-import dev.runbook.engine.language.inventory.source.TextFile;
 import dev.runbook.engine.runtime.simulator.SimulatedNodeSet;
 import dev.runbook.engine.runtime.simulator.SimulationContext;
 import dev.runbook.engine.transport.NodeSet;
@@ -30,13 +30,10 @@ public final class RecordedClusterFactory {
     }
 
     private static SimulatedNodeSet fromRecordedFacts(Path file, List<InventoryHost> hosts) throws UsageException {
-        var facts = switch (TextFile.read(file, file.toString())) {
-            case TextFile.UnreadableFile(var problem) -> throw new UsageException(problem);
-            case TextFile.FileContents(var name, var text) ->
-                switch (FactsFile.read(name, text)) {
-                    case FactsFile.ParseResult.ParsedFacts(var _, var recorded) -> recorded;
-                    case FactsFile.ParseResult.ParseFailure(var problem) -> throw new UsageException(problem);
-                };
+        var text = TextFile.read(file, file.toString(), UsageException::new);
+        var facts = switch (FactsFile.read(file.toString(), text)) {
+            case FactsFile.ParseResult.ParsedFacts(var _, var recorded) -> recorded;
+            case FactsFile.ParseResult.ParseFailure(var problem) -> throw new UsageException(problem);
         };
         var missing = hosts.stream()
                 .filter(host -> !host.isImplicitLocalhost())

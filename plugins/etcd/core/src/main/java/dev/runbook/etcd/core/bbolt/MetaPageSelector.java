@@ -1,10 +1,12 @@
 package dev.runbook.etcd.core.bbolt;
 
+import dev.runbook.engine.crypto.FileFormat;
 import dev.runbook.etcd.core.bbolt.MetaPage.DamagedMetaPage;
 import dev.runbook.etcd.core.bbolt.MetaPage.MissingMetaPage;
 import dev.runbook.etcd.core.bbolt.MetaPage.ValidMetaPage;
 import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -18,14 +20,6 @@ final class MetaPageSelector {
 
     /** The signatures of file formats that are often mistaken for snapshots. Each character represents a byte. */
     private static final Map<String, String> OTHER_FORMATS = Map.ofEntries(
-            Map.entry("\u001f\u008b", describeCompression("gzip", "gunzip")),
-            Map.entry("(\u00b5/\u00fd", describeCompression("zstd", "unzstd")),
-            Map.entry("\u00fd7zXZ\0", describeCompression("xz", "unxz")),
-            Map.entry("BZh", describeCompression("bzip2", "bunzip2")),
-            Map.entry("\4\"M\u0018", describeCompression("lz4", "unlz4")),
-            Map.entry("PK\3\4", describeCompression("zip", "unzip")),
-            Map.entry("age-encryption.org/v1", describeEncryption("age", "age -d -i KEY")),
-            Map.entry("-----BEGIN AGE ENCRYPTED FILE-----", describeEncryption("age", "age -d -i KEY")),
             Map.entry("-----BEGIN PGP MESSAGE-----", describeEncryption("PGP", "gpg -d")),
             Map.entry("Salted__", describeEncryption("openssl", "openssl enc -d")),
             // See findings/etcdctl-snapshot-to-stdout.sh.
@@ -36,13 +30,12 @@ final class MetaPageSelector {
                             + " replaces /dev/stdout. To recover the snapshot, copy that file before the host restarts."
                             + " For a container, copy /proc/PID/root/dev/stdout before the container exits"));
 
+    private static final Map<FileFormat, String> DECOMPRESSORS =
+            Map.of(FileFormat.GZIP, "gunzip", FileFormat.BZIP2, "bunzip2");
+
     static final String NOT_BBOLT = "the file is not an etcd snapshot because it is not a bbolt database: ";
 
     private MetaPageSelector() {}
-
-    private static String describeCompression(String format, String command) {
-        return "the snapshot is compressed with " + format + "; decompress it first with `" + command + "`";
-    }
 
     private static String describeEncryption(String format, String command) {
         return "the snapshot is encrypted with " + format + "; decrypt it first with `" + command + "`";
@@ -91,11 +84,21 @@ final class MetaPageSelector {
     }
 
     private static Optional<String> detectNonBboltFormat(MemorySegment file) {
-        var start = MappedMemoryReader.copyToByteArray(file.asSlice(0, Math.min(file.byteSize(), 64)));
-        var text = new String(start, StandardCharsets.ISO_8859_1);
-        return OTHER_FORMATS.keySet().stream()
-                .filter(text::startsWith)
-                .findFirst()
-                .map(OTHER_FORMATS::get);
+        var start = MappedMemoryReader.copyToByteArray(
+                file.asSlice(0, Math.min(file.byteSize(), FileFormat.PREFIX_LENGTH)));
+        var format = FileFormat.detect(start);
+        var name = format.name().toLowerCase(Locale.ROOT);
+        return switch (format) {
+            case AGE -> Optional.of(describeEncryption(name, "age -d -i KEY"));
+            case TAR -> Optional.of("the file is a tar archive; extract the snapshot first with `tar -xf`");
+            case OTHER ->
+                OTHER_FORMATS.keySet().stream()
+                        .filter(new String(start, StandardCharsets.ISO_8859_1)::startsWith)
+                        .findFirst()
+                        .map(OTHER_FORMATS::get);
+            default ->
+                Optional.of("the snapshot is compressed with " + name + "; decompress it first with `"
+                        + DECOMPRESSORS.getOrDefault(format, "un" + name) + "`");
+        };
     }
 }

@@ -3,11 +3,28 @@ package dev.runbook.etcd.core.history;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.format.ResolverStyle;
 import java.time.temporal.ChronoField;
+import java.util.Locale;
 import java.util.Optional;
 
 /** The point up to which a write-ahead log is replayed. */
 public sealed interface RecoveryTarget {
+    /**
+     * Reads RFC 3339, and the times that date, systemctl, journalctl and Go print. It accepts no abbreviation of a zone
+     * except UTC and GMT, because others such as CST are ambiguous.
+     */
+    DateTimeFormatter TIME = new DateTimeFormatterBuilder()
+            .parseCaseInsensitive()
+            .appendPattern("[EEE[','] ][uuuu-MM-dd][d MMM uuuu][MMM d]['T'][ ][h:mm:ss a][HH:mm[:ss]]")
+            .optionalStart()
+            .appendFraction(ChronoField.NANO_OF_SECOND, 1, 9, true)
+            .optionalEnd()
+            .appendPattern("[ ][XXX][XX][X]['['VV']'][ X][ uuuu]")
+            .toFormatter(Locale.US)
+            .withResolverStyle(ResolverStyle.STRICT);
+
     /** The state directly after the given revision was made. */
     record Revision(long number) implements RecoveryTarget {}
 
@@ -34,7 +51,7 @@ public sealed interface RecoveryTarget {
                 : !(this instanceof Time(var own)) || own.isAfter(time);
     }
 
-    /** Parses a revision, an RFC 3339 time or {@code latest}. */
+    /** Parses a revision, a time or {@code latest}. */
     static Optional<RecoveryTarget> parse(String text) {
         if (text.equals("latest")) {
             return Optional.of(new Latest());
@@ -43,13 +60,11 @@ public sealed interface RecoveryTarget {
             return Optional.of(new Revision(Long.parseLong(text)));
         }
         try {
-            // Also accept the forms that date(1) and journalctl print, such as "2026-03-01 03:12:40 +0100".
-            var normalized = text.replaceFirst("^(\\S{10}) ", "$1T").replaceFirst(" ?([+-]\\d\\d):?(\\d\\d)$", "$1:$2");
-            var time = DateTimeFormatter.ISO_DATE_TIME.parse(normalized);
+            var time = TIME.parse(text.strip().replaceAll("\\h+", " ").replaceFirst("(?i)(?<!\\[)(UTC|GMT)(?!])", "Z"));
             return Optional.of(
                     time.isSupported(ChronoField.OFFSET_SECONDS)
                             ? new Time(Instant.from(time))
-                            : new TimeWithoutOffset(normalized));
+                            : new TimeWithoutOffset(DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(time)));
         } catch (DateTimeException invalid) {
             return Optional.empty();
         }

@@ -1,12 +1,12 @@
 package dev.runbook.etcd.history.protection;
 
 import dev.runbook.engine.controller.caller.UsageException;
+import dev.runbook.engine.formats.io.TextFile;
 import dev.runbook.engine.formats.text.Durations;
 import dev.runbook.engine.formats.text.SpellingSuggester;
 import dev.runbook.engine.formats.yaml.YamlDialect;
 import dev.runbook.engine.formats.yaml.YamlDocument;
 import dev.runbook.engine.formats.yaml.YamlValue;
-import dev.runbook.engine.language.inventory.source.TextFile;
 import dev.runbook.etcd.history.select.RetentionInterval;
 import dev.runbook.etcd.history.select.RetentionPolicy;
 import java.nio.file.Files;
@@ -36,10 +36,11 @@ public record ProtectionSettings(Map<Setting, List<String>> declared) {
      * script may be slow. The command that loads the inventory reports a file that is unreadable.
      */
     public static Optional<ProtectionSettings> read(Path inventory) throws UsageException {
-        if (!Files.isRegularFile(inventory)
-                || !(TextFile.read(inventory, inventory.toString())
-                        instanceof TextFile.FileContents(var name, var text))
-                || !text.contains(VARIABLE)) {
+        var name = inventory.toString();
+        var text = Files.isRegularFile(inventory)
+                ? TextFile.readSource(inventory, name, _ -> {}).orElse("")
+                : "";
+        if (!text.contains(VARIABLE)) {
             return Optional.empty();
         }
         var value = YamlDocument.parse(name, text, YamlDialect.INVENTORY).root();

@@ -6,7 +6,7 @@ import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.crypto.AgeDecryptionKeys;
 import dev.runbook.engine.crypto.BackupCryptoException;
 import dev.runbook.engine.crypto.SshSigner;
-import dev.runbook.engine.language.inventory.source.TextFile;
+import dev.runbook.engine.formats.io.TextFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,9 +27,11 @@ public record RecoveryFile(String store, AgeDecryptionKeys key, SensitiveString 
 
     /** Returns empty for any other file, including one that the reader of age keys will report as unreadable. */
     public static Optional<RecoveryFile> read(Path file) throws UsageException, BackupCryptoException {
-        if (!Files.isRegularFile(file)
-                || !(TextFile.read(file, file.toString()) instanceof TextFile.FileContents(var name, var text))
-                || !text.contains(HEADER)) {
+        var name = file.toString();
+        var text = Files.isRegularFile(file)
+                ? TextFile.readSource(file, name, _ -> {}).orElse("")
+                : "";
+        if (!text.contains(HEADER)) {
             return Optional.empty();
         }
         var comments =

@@ -1,10 +1,13 @@
 package dev.runbook.etcd.objects.undelete;
 
+import dev.runbook.api.model.Problem;
+import dev.runbook.engine.formats.io.TextFile;
+import dev.runbook.engine.formats.yaml.YamlDialect;
+import dev.runbook.engine.formats.yaml.YamlDocument;
 import io.fabric8.kubernetes.api.model.AuthInfo;
 import io.fabric8.kubernetes.api.model.Cluster;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.internal.KubeConfigUtils;
-import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -116,14 +119,35 @@ public record Kubeconfig(
     }
 
     private static io.fabric8.kubernetes.api.model.Config parse(Path file) throws UndeleteException {
+        var text = read(file, file.toString());
+        // Unlike the library, this parser names the position and the cause without the line.
+        var problems =
+                YamlDocument.parse(file.toString(), text, YamlDialect.INVENTORY).problems();
+        if (!problems.isEmpty()
+                && problems.getFirst().where() instanceof Problem.ProblemLocation.FileLocation(var at)) {
+            throw new UndeleteException(
+                    file + " is not a readable kubeconfig file: line " + at.line() + ": "
+                            + problems.getFirst().summary(),
+                    problems.getFirst().next());
+        }
         try {
-            return Objects.requireNonNull(KubeConfigUtils.parseConfig(file.toFile()));
+            var parsed = KubeConfigUtils.parseConfigFromString(text);
+            // With this property, the library resolves the relative paths of certificates and keys.
+            streamOrEmpty(parsed.getUsers())
+                    .forEach(user -> user.setAdditionalProperty(
+                            "KUBERNETES_CONFIG_AUTH_INFO_FILE_KEY",
+                            file.toAbsolutePath().toFile()));
+            return parsed;
         } catch (RuntimeException invalid) {
             // Omit the kubeconfig parser's error message, because it can quote a line that contains a credential.
             throw new UndeleteException(
                     file + " is not a readable kubeconfig file",
                     "run `kubectl config view --kubeconfig " + file + "` for details");
         }
+    }
+
+    static String read(Path file, String name) throws UndeleteException {
+        return TextFile.read(file, name, problem -> new UndeleteException(problem.summary(), problem.next()));
     }
 
     /** Applies the kubeconfig user settings that the client library ignores or handles differently from kubectl. */
@@ -139,13 +163,8 @@ public record Kubeconfig(
         }
         if (user.getTokenFile() != null) {
             var tokenFile = kubeconfig.resolveSibling(user.getTokenFile());
-            try {
-                user.setToken(Files.readString(tokenFile).strip());
-            } catch (IOException e) {
-                throw new UndeleteException(
-                        "cannot read the token file " + tokenFile + ": " + e,
-                        "correct the \"tokenFile\" field in " + kubeconfig);
-            }
+            user.setToken(read(tokenFile, "the tokenFile " + tokenFile + " of " + kubeconfig)
+                    .strip());
         }
         if (user.getExec() != null) {
             new CredentialPlugin(user.getExec(), kubeconfig, cluster, this).configureClientCredentials(user, config);

@@ -9,9 +9,9 @@ import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.http.HttpClient;
 import io.fabric8.kubernetes.client.internal.SSLUtils;
 import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
-import java.io.FileInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.Base64;
 import javax.net.ssl.KeyManager;
@@ -77,11 +77,8 @@ final class KubeconfigHttpClientFactory extends JdkHttpClientFactory {
         if (!Strings.isNullOrEmpty(data)) {
             return Base64.getMimeDecoder().decode(data);
         }
-        if (Strings.isNullOrEmpty(file)) {
-            return new byte[0];
-        }
-        try (var in = new FileInputStream(file)) {
-            return in.readAllBytes();
-        }
+        return Strings.isNullOrEmpty(file)
+                ? new byte[0]
+                : Kubeconfig.read(Path.of(file), file).getBytes(StandardCharsets.UTF_8);
     }
 }

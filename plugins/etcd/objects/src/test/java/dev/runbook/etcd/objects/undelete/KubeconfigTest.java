@@ -48,6 +48,22 @@ class KubeconfigTest {
     }
 
     @Test
+    void readsFilesNextToKubeconfig() throws IOException {
+        Files.writeString(directory.resolve("token"), "\uFEFFfrom-file\r\n");
+        var config = load("prod", "{tokenFile: token, client-certificate: admin.crt}");
+        assertThat(config.getAutoOAuthToken()).isEqualTo("from-file");
+        assertThat(config.getClientCertFile())
+                .isEqualTo(directory.resolve("admin.crt").toString());
+    }
+
+    @Test
+    void namesNoBreakSpaceWithoutQuotingLine() {
+        assertThatThrownBy(() -> load("prod", "{token:\u00a0hunter2}"))
+                .hasMessageContaining("line 1: found the invisible character U+00A0")
+                .hasMessageNotContaining("hunter2");
+    }
+
+    @Test
     void rejectsUnknownContextInsteadOfUsingCurrentContext() {
         assertThatThrownBy(() -> load("prd", "{token: a}")).hasMessageContaining("no context named prd");
     }

@@ -1,7 +1,8 @@
 package dev.runbook.etcd.operations.certificates;
 
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.step.ControllerFileAccess;
+import dev.runbook.engine.crypto.BackupCryptoException;
+import dev.runbook.engine.formats.io.TextFile;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.facts.CertificateFile;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
@@ -28,16 +29,16 @@ import java.util.Optional;
  */
 final class CertificateRenewer {
     private final CertificateRenewalRequest settings;
-    private final ControllerFileAccess localFiles;
+
     private final Instant now;
     private final Map<X509Certificate, SigningCa> signingCas = new HashMap<>();
     private final Map<SigningRequest, X509Certificate> signed = new HashMap<>();
 
     private record SigningRequest(X509Certificate old, List<String> addedSans, List<String> addedUsages) {}
 
-    CertificateRenewer(CertificateRenewalRequest settings, ControllerFileAccess localFiles, Instant now) {
+    CertificateRenewer(CertificateRenewalRequest settings, Instant now) {
         this.settings = settings;
-        this.localFiles = localFiles;
+
         this.now = now;
     }
 
@@ -128,7 +129,7 @@ final class CertificateRenewer {
                             fleet.node(file.host()), List.of(stem + ".key", stem + "-key.pem"))
                     .values());
             for (var keyFile : settings.keys()) {
-                keys.add(localFiles.readText(keyFile));
+                keys.add(TextFile.read(keyFile, keyFile.toString(), BackupCryptoException::ofKeyFile));
             }
             for (var key : keys) {
                 if (KeyPairValidator.findMismatch(file.written(), key).isEmpty()) {

@@ -33,7 +33,7 @@ public final class CertificatesCapability implements Capability {
     private static Facts addRenewedCertificates(Facts gathered, CertificateRenewalRequest request, FactSources sources)
             throws UnfulfilledRequestException {
         try {
-            var facts = new CertificateRenewer(request, sources.files(), sources.now())
+            var facts = new CertificateRenewer(request, sources.now())
                     .renewAndAddToFacts(ClusterFacts.from(gathered), sources.fleet(), sources.simulated());
             return gathered.with(facts).with(new KubeadmConfigRule.AddedSans(request.sans()));
         } catch (IOException e) {

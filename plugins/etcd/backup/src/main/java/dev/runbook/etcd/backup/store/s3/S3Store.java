@@ -1,5 +1,6 @@
 package dev.runbook.etcd.backup.store.s3;
 
+import dev.runbook.engine.formats.io.TextFile;
 import dev.runbook.engine.transport.local.LocalEnvironment;
 import dev.runbook.engine.transport.shell.TunnelledHttpClient;
 import dev.runbook.etcd.backup.store.BackupStore;
@@ -13,8 +14,6 @@ import dev.runbook.etcd.backup.store.UnfinishedUpload;
 import dev.runbook.etcd.core.client.PemCertificates;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
@@ -218,15 +217,7 @@ public final class S3Store implements BackupStore {
     }
 
     private static Optional<String> readCaCertificates(S3Location location) throws BackupStoreException {
-        try {
-            return location.ca().isPresent()
-                    ? Optional.of(Files.readString(location.ca().get()))
-                    : Optional.empty();
-        } catch (IOException e) {
-            throw BackupStoreException.forInvalidArgument(
-                    "cannot read ca=" + location.ca().orElseThrow() + " in the store URL: " + e.getMessage(),
-                    "check the path and the file permissions");
-        }
+        return location.ca().isPresent() ? Optional.of(readCaFile(location.ca().get())) : Optional.empty();
     }
 
     private static S3Client createClient(
@@ -280,11 +271,18 @@ public final class S3Store implements BackupStore {
         return overrides.build();
     }
 
+    private static String readCaFile(Path file) throws BackupStoreException {
+        return TextFile.read(
+                file,
+                "ca=" + file + " in the store URL",
+                problem -> BackupStoreException.forInvalidArgument(problem.summary(), problem.next()));
+    }
+
     private static SSLSocketFactory createSocketFactory(Path file) throws BackupStoreException {
+        var pem = readCaFile(file);
         try {
             var trusted = TunnelledHttpClient.createTrustManagers(
-                    PemCertificates.parse(Files.readString(file, StandardCharsets.ISO_8859_1))
-                            .certificates());
+                    PemCertificates.parse(pem).certificates());
             var context = SSLContext.getInstance("TLS");
             context.init(null, trusted, null);
             return context.getSocketFactory();

@@ -2,11 +2,11 @@ package dev.runbook.engine.formats.yaml;
 
 import dev.runbook.api.model.Problem;
 
-/** Ends the parsing of a document that exceeds a limit. */
-final class YamlLimitException extends RuntimeException {
+/** Ends the parsing of a document that exceeds a limit, or whose structure is in doubt. */
+final class YamlAbortException extends RuntimeException {
     private final transient Problem problem;
 
-    YamlLimitException(Problem problem) {
+    YamlAbortException(Problem problem) {
         super(problem.summary(), null, false, false);
         this.problem = problem;
     }
