@@ -3,21 +3,15 @@ package dev.runbook.cli.inventory;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.engine.controller.caller.UsageException;
+import dev.runbook.engine.formats.io.LocalProgram;
 import dev.runbook.engine.formats.io.TextFile;
 import dev.runbook.engine.language.inventory.source.SudoPasswordAvailability;
 import dev.runbook.engine.transport.local.LocalEnvironment;
-import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Obtains the sudo password from a prompt, file, command or the environment if the inventory has none. */
@@ -96,54 +90,35 @@ public final class SudoPasswordProvider {
      * @param timeout how long to wait for the user to unlock the password manager
      */
     record PasswordCommand(String option, String command, Duration timeout) {
-        private static final Executor THREADS =
-                task -> Thread.ofPlatform().daemon().start(task);
+
         private static final int MAX_ERROR_LENGTH = 2000;
 
         SensitiveString run(LocalEnvironment environment) throws UsageException {
+            LocalProgram.Outcome outcome;
             try {
-                var process = environment
-                        .createProcessBuilder("sh", "-c", command)
-                        .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
-                        .start();
-                try {
-                    return readPassword(process);
-                } finally {
-                    // Kill the shell's child processes too, because they would outlive the shell.
-                    process.descendants().forEach(ProcessHandle::destroyForcibly);
-                    process.destroyForcibly();
-                }
+                outcome = LocalProgram.run(
+                        List.of("sh", "-c", command),
+                        environment.directory(),
+                        environment.readVariables(),
+                        "",
+                        timeout);
+            } catch (TimeoutException e) {
+                throw new UsageException(option + " " + e.getMessage()
+                        + "; if the command is waiting for input, unlock the password manager first");
             } catch (IOException e) {
                 throw new UsageException("cannot run " + option + ": " + e.getMessage());
             }
-        }
-
-        private SensitiveString readPassword(Process process) throws UsageException {
-            var errors = readStreamAsync(process.getErrorStream());
-            var output = readStreamAsync(process.getInputStream());
-            try {
-                var printed = output.thenCombine(process.onExit(), (text, _) -> text)
-                        .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-                var password = printed.lines().findFirst().orElse("");
-                if (process.exitValue() != 0) {
-                    var errorOutput = errors.get(1, TimeUnit.SECONDS).strip();
-                    throw new UsageException(option + " exited with status " + process.exitValue()
-                            + (errorOutput.isEmpty() ? "" : ": " + maskPassword(password, errorOutput)));
-                }
-                if (password.isEmpty()) {
-                    throw new UsageException(option
-                            + " did not print a password; the first line of standard output must be the password");
-                }
-                return new SensitiveString(password);
-            } catch (TimeoutException e) {
-                throw new UsageException(option + " timed out after " + timeout.toSeconds()
-                        + " s; if the command is waiting for input, unlock the password manager first");
-            } catch (ExecutionException e) {
-                throw new UsageException("cannot read the output of " + option);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new UsageException(option + " was interrupted");
+            var password = outcome.output().lines().findFirst().orElse("");
+            if (outcome.status() != 0) {
+                var errors = outcome.errors().strip();
+                throw new UsageException(option + " exited with status " + outcome.status()
+                        + (errors.isEmpty() ? "" : ": " + maskPassword(password, errors)));
             }
+            if (password.isEmpty()) {
+                throw new UsageException(
+                        option + " did not print a password; the first line of standard output must be the password");
+            }
+            return new SensitiveString(password);
         }
 
         /**
@@ -152,18 +127,6 @@ public final class SudoPasswordProvider {
         private static String maskPassword(String password, String errorOutput) {
             var masked = password.isBlank() ? errorOutput : errorOutput.replace(password, "********");
             return masked.substring(Math.max(0, masked.length() - MAX_ERROR_LENGTH));
-        }
-
-        private static CompletableFuture<String> readStreamAsync(InputStream stream) {
-            return CompletableFuture.supplyAsync(
-                    () -> {
-                        try (stream) {
-                            return new String(stream.readAllBytes(), StandardCharsets.UTF_8);
-                        } catch (IOException e) {
-                            throw new UncheckedIOException(e);
-                        }
-                    },
-                    THREADS);
         }
     }
 }
