@@ -34,6 +34,9 @@ final class SyntaxErrorTranslator {
         if (message.startsWith("found character '\\t")) {
             return Problem.at(at, "yaml-tab", "tabs cannot be used for indentation in YAML", "indent with spaces");
         }
+        if (at.lineText().startsWith("```")) {
+            return createProblem(at, "the line is a code fence of Markdown", "remove the lines that start with ```");
+        }
         if (message.startsWith("found character")) {
             var character = at.lineText()
                     .substring(

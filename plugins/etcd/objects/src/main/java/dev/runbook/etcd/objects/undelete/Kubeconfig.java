@@ -141,8 +141,7 @@ public record Kubeconfig(
         } catch (RuntimeException invalid) {
             // Omit the kubeconfig parser's error message, because it can quote a line that contains a credential.
             throw new UndeleteException(
-                    file + " is not a readable kubeconfig file",
-                    "run `kubectl config view --kubeconfig " + file + "` for details");
+                    file + (text.isBlank() ? " is empty" : " is not a readable kubeconfig file"), "run `kubectl config view --kubeconfig " + file + "` for details");
         }
     }
 
