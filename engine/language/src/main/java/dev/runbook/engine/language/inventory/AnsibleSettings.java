@@ -59,6 +59,8 @@ public final class AnsibleSettings {
 
     /** The settings that change the result of a playbook, with their environment variables. */
     private static final Map<String, String> PLAYBOOK_SETTINGS = Map.ofEntries(
+            Map.entry("defaults.no_log", "ANSIBLE_NO_LOG"),
+            Map.entry("defaults.strategy", "ANSIBLE_STRATEGY"),
             Map.entry("defaults.roles_path", "ANSIBLE_ROLES_PATH"),
             Map.entry("defaults.collections_path", "ANSIBLE_COLLECTIONS_PATH"),
             Map.entry("defaults.ansible_managed", "ANSIBLE_MANAGED"),
