@@ -387,6 +387,11 @@ public final class Main implements Runnable {
                         ? "A run may still be in progress. Run "
                                 + SuggestedCommand.of("runs").inBackticks() + " to check its state."
                         : "Nothing was changed on any host.");
+        if (Throwables.getRootCause(exception) instanceof OutOfMemoryError) {
+            err.println("The limit of " + (Runtime.getRuntime().maxMemory() >> 20)
+                    + " MiB of heap is too low for this command. Raise it, as with RUNBOOK_JAVA_OPTIONS=-Xmx4g.");
+            return code.number();
+        }
         err.println("Please report this bug" + (plugin.isPresent() ? " to the author of the plugin" : "")
                 + ". Include the version (`runbook --version`), the command line without secrets,"
                 + " and the diagnostic log. `runbook facts` records the host facts without secrets.");

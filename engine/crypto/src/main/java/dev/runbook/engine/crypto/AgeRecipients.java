@@ -55,7 +55,10 @@ public final class AgeRecipients {
             throw createInvalidKeyError(
                     key.startsWith("age1")
                             ? label + " is not a valid age X25519 key: " + key
-                            : label + (key.isEmpty() ? " is empty" : " is not an age public key, which must start with age1"),
+                            : label
+                                    + (key.isEmpty()
+                                            ? " is empty"
+                                            : " is not an age public key, which must start with age1"),
                     "copy the public key again from the comment in the identity file, or from the output of"
                             + " `age-keygen -y FILE`");
         }

@@ -42,7 +42,8 @@ final class JumpHostResolver {
         var jumps = target.host().jumps();
         if (depth > MAX_HOPS) {
             throw new NodeUnreachableException(
-                    "ProxyJump loop detected: the jump hosts form a cycle that includes " + host.address(),
+                    "ProxyJump loop detected: the jump hosts form a cycle that includes " + host.address()
+                            + ", or exceed the limit of " + MAX_HOPS + " hops",
                     "exclude " + host.address() + " from ProxyJump in ~/.ssh/config, for example with `Host * !"
                             + host.address() + "`");
         }

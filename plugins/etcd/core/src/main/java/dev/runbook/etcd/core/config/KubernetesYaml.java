@@ -92,7 +92,8 @@ public final class KubernetesYaml {
 
     private JsonNode convert(Node node, int depth) {
         if (++values > MAX_VALUES || depth > MAX_DEPTH) {
-            throw new YamlEngineException("the document is too large once its aliases are resolved");
+            throw new YamlEngineException("the document is too large once its aliases are resolved; the limits are "
+                    + MAX_VALUES + " values and " + MAX_DEPTH + " levels");
         }
         if (node instanceof ScalarNode scalar) {
             return scalar.isPlain() && NULLS.contains(scalar.getValue())

@@ -141,7 +141,8 @@ public record Kubeconfig(
         } catch (RuntimeException invalid) {
             // Omit the kubeconfig parser's error message, because it can quote a line that contains a credential.
             throw new UndeleteException(
-                    file + (text.isBlank() ? " is empty" : " is not a readable kubeconfig file"), "run `kubectl config view --kubeconfig " + file + "` for details");
+                    file + (text.isBlank() ? " is empty" : " is not a readable kubeconfig file"),
+                    "run `kubectl config view --kubeconfig " + file + "` for details");
         }
     }
 
