@@ -2,10 +2,11 @@ package dev.runbook.engine.transport.ssh;
 
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.SensitiveString;
+import dev.runbook.engine.crypto.BackupCryptoException;
+import dev.runbook.engine.formats.io.TextFile;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig;
 import dev.runbook.engine.transport.LoginRejectedException;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -50,7 +51,8 @@ public record UnattendedLogin(
                     hop.port(),
                     hop.user(),
                     file.isPresent()
-                            ? Optional.of(new SensitiveString(Files.readString(file.get())))
+                            ? Optional.of(new SensitiveString(
+                                    TextFile.read(file.get(), file.get().toString(), BackupCryptoException::ofKeyFile)))
                             : Optional.empty(),
                     new KnownHosts(target.knownHosts())
                             .findEntries(name).stream()

@@ -12,7 +12,6 @@ import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.engine.runtime.plan.PlannedStep;
 import dev.runbook.engine.runtime.plan.Planner;
-import dev.runbook.engine.transport.LocalFileReader;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.containers.ContainerAction;
@@ -322,7 +321,7 @@ class CertificateRenewalTest {
     private ClusterFacts factsWithRenewals(int withinDays, String... sans) throws IOException {
         var renewal = new CertificateRenewalRequest(
                 Duration.ofDays(365), Duration.ofDays(withinDays), List.of(), List.of(sans));
-        return new CertificateRenewer(renewal, new LocalFileReader(), NOW).renewAndAddToFacts(facts, nodes(), false);
+        return new CertificateRenewer(renewal, NOW).renewAndAddToFacts(facts, nodes(), false);
     }
 
     private Plan plan(int withinDays, String... sans) throws IOException {
