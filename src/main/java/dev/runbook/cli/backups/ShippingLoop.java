@@ -47,6 +47,8 @@ public record ShippingLoop(
     /** The longest pause after failures. Each attempt examines the hosts and lists the store. */
     private static final Duration MAX_RETRY_PAUSE = Duration.ofSeconds(20);
 
+    private static final long MAX_HEAP_GROWTH = 128 << 20;
+
     /** Runs one round, and may start other work, which must not delay the next round. */
     @FunctionalInterface
     public interface Round {
@@ -85,7 +87,9 @@ public record ShippingLoop(
                     var shipper =
                             new LogShipper(cluster, target, environment.clock(), background, terminal::printNote)) {
                 var pause = Duration.ZERO;
+                long liveBytes = 0;
                 while (true) {
+                    liveBytes = collectGarbage(liveBytes);
                     var watch = Stopwatch.createStarted();
                     if (round.run(shipper, cluster)) {
                         pause = Duration.ZERO;
@@ -102,6 +106,20 @@ public record ShippingLoop(
         } finally {
             background.shutdownNow();
         }
+    }
+
+    /**
+     * The serial collector grows the old generation to a quarter of the machine's memory before it collects it.
+     *
+     * @param liveBytes the result of the previous call
+     */
+    private static long collectGarbage(long liveBytes) {
+        var runtime = Runtime.getRuntime();
+        if (runtime.totalMemory() - runtime.freeMemory() < liveBytes + MAX_HEAP_GROWTH) {
+            return liveBytes;
+        }
+        System.gc();
+        return runtime.totalMemory() - runtime.freeMemory();
     }
 
     public static InventoryCluster.Hosts openHosts(CliHostConnector connector, ClusterSession.SelectedHosts selected)

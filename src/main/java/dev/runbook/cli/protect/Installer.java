@@ -16,7 +16,9 @@ import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
+import dev.runbook.engine.crypto.BackupCryptoException;
 import dev.runbook.engine.formats.io.TemporaryDirectory;
+import dev.runbook.engine.formats.io.TextFile;
 import dev.runbook.etcd.backup.schedule.InvalidScheduleException;
 import dev.runbook.etcd.backup.schedule.JobUser;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
@@ -210,7 +212,11 @@ record Installer(Terminal terminal, BackupStoreConnector stores, List<Path> inve
             terminal.printNote(
                     "Waiting for a drill" + (keys.recovery().isPresent() ? " that uses only the recovery file." : ".")
                             + " The drill replays the log, and restores the result into a temporary cluster on one host.");
-            failure = requestDrill(layout, keys.recovery().isPresent() ? Files.readString(keys.file()) : "");
+            failure = requestDrill(
+                    layout,
+                    keys.recovery().isPresent()
+                            ? TextFile.read(keys.file(), keys.file().toString(), BackupCryptoException::ofKeyFile)
+                            : "");
             verdict = ProtectionStatus.read(access, url, settings, clock.instant())
                     .verdict();
         }

@@ -60,7 +60,7 @@ public final class LogShipper implements AutoCloseable {
     /** After a longer pause, the cluster may have been replaced, and another shipper may have gone further. */
     private static final Duration MAX_PAUSE = Duration.ofSeconds(45);
 
-    /** After this time without a status, another member takes over. A frozen host would otherwise block a round for 20 s. */
+    /** After this time without an answer, another member takes over. A frozen or busy one would otherwise block the round. */
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
     private static final Duration CHECK_RETRY_PAUSE = Duration.ofSeconds(30);
@@ -99,7 +99,7 @@ public final class LogShipper implements AutoCloseable {
     /**
      * Creates a shipper.
      *
-     * @param background must be able to run two tasks at once, or else the audit of the log delays the other checks
+     * @param background must start each task at once, or else a slow one delays the others
      * @param notes receives a line for each change of the state, from either thread
      */
     public LogShipper(
@@ -156,7 +156,7 @@ public final class LogShipper implements AutoCloseable {
     private MemberSession continueSession(MemberSession current)
             throws IOException, NodeUnreachableException, MemberUnreachableException {
         var found = lastExamination;
-        if (found != null && !current.isResponding(RESPONSE_TIMEOUT)) {
+        if (found != null && !current.isResponding(RESPONSE_TIMEOUT, background)) {
             var end = current.appender().published();
             var others = listSources(found.answer(), end.history().clusterId());
             others.remove(current.host());

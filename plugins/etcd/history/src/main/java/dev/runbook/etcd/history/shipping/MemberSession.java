@@ -10,6 +10,9 @@ import dev.runbook.etcd.core.wal.LogGapException;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 
 /** Ships the log of one member, until anything fails. */
 final class MemberSession implements AutoCloseable {
@@ -54,9 +57,16 @@ final class MemberSession implements AutoCloseable {
         return result;
     }
 
-    boolean isResponding(Duration timeout) {
+    /** Returns whether the member applies the acknowledged writes in time. It does not while it computes a KV hash. */
+    boolean isResponding(Duration timeout, Executor executor) {
+        return CompletableFuture.supplyAsync(this::hasAcknowledgedWrites, executor)
+                .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+    }
+
+    private boolean hasAcknowledgedWrites() {
         try {
-            client.readStatus(timeout);
+            awaitAcknowledgedWrites(/* mayRetry= */ true);
             return true;
         } catch (MemberUnreachableException _) {
             return false;
