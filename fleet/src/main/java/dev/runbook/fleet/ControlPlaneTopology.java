@@ -6,7 +6,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /** Sets up a control plane with external or stacked etcd on unconfigured test hosts. */
-sealed interface ControlPlaneTopology permits BareHostsTopology, ExternalEtcdTopology, StackedEtcdTopology {
+sealed interface ControlPlaneTopology
+        permits BareHostsTopology, ExternalEtcdTopology, StackedEtcdTopology, StaticPodTopology {
     /**
      * The default timeout of etcdctl, which a later option overrides. All hosts share the machine's cores, so a healthy
      * member can take several seconds to answer while the control plane starts.

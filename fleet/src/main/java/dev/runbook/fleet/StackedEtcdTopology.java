@@ -145,12 +145,16 @@ record StackedEtcdTopology(KubernetesVersion kubernetes, DebianSuite etcd, int m
         return result.succeeded() ? "" : node.name() + ": " + result.stdout() + result.stderr();
     }
 
+    @Override
+    public ExecResult runEtcdctl(TestClusterNode node, String... arguments) {
+        return runEtcdctlInPod(node, arguments);
+    }
+
     /**
      * Runs the etcdctl binary in the etcd container, because the host has none. Uses chroot to bypass the container
      * runtime.
      */
-    @Override
-    public ExecResult runEtcdctl(TestClusterNode node, String... arguments) {
+    static ExecResult runEtcdctlInPod(TestClusterNode node, String... arguments) {
         String quoted = ShellQuoting.quote(Stream.concat(
                         Stream.of(
                                 "--endpoints=https://127.0.0.1:2379",

@@ -105,6 +105,11 @@ public final class TestCluster implements AutoCloseable {
         return start(layout, generateNodeNames("new", hosts), List.of(), progress);
     }
 
+    /** Starts one host whose member is a static pod in the given runtime. The host has no API server. */
+    public static TestCluster startStaticPod(RuntimeKind kind) {
+        return start(new StaticPodTopology(kind), generateNodeNames("pod", 1), List.of(), line -> {});
+    }
+
     /** Starts Debian hosts that have etcd and HAProxy only in a local repository. The inventory has them in the group etcd. */
     public static TestCluster startBareHosts(int hosts) {
         return start(new BareHostsTopology(), generateNodeNames("host", hosts), List.of(), line -> {});

@@ -33,6 +33,13 @@ public final class TestClusterImages {
         return "runbook-kubeadm:" + kubernetes + "-" + etcd.debianName();
     }
 
+    /** Builds the image of a kubeadm host with the given runtime, unless the image already exists. */
+    static String ensureRuntimeImage(RuntimeKind kind, Consumer<String> progress) {
+        buildImage(progress, kind.recipe(), "trixie", KubernetesVersion.DEFAULT.toString());
+        return "runbook-" + (kind == RuntimeKind.DIGEST ? "kubeadm" : kind.recipe()) + ":" + KubernetesVersion.DEFAULT
+                + "-trixie";
+    }
+
     /** Builds the image for hosts on which tests install packages, unless the image already exists. */
     static String ensureBareImage(Consumer<String> progress) {
         buildImage(progress, "bare", "trixie");

@@ -415,15 +415,25 @@ class DoctorExternalTest {
             """);
         // etcd has preallocated its files, so it fails only when the files have to grow.
         awaitSuccess(etcd3, "head -c 900000 /dev/urandom | " + ETCDCTL + " put large; systemctl is-failed etcd");
-        var report = operator.expectCause("etcd3: the file system /var/lib/etcd is full");
+        var report = expectCauseOnTmpfs("etcd3: the file system /var/lib/etcd is full");
         assertThat(operator.paste(report.listScripts().getFirst())).contains("/var/lib/etcd/core.1234");
         run(etcd3, "rm /var/lib/etcd/core.1234");
-        operator.followFirstStep(operator.expectCause("etcd3: etcd exited because its disk was not writable"));
+        followFirstStepOnTmpfs(expectCauseOnTmpfs("etcd3: etcd exited because its disk was not writable"));
 
         run(etcd3, "mount -o remount,nr_inodes=50 /var/lib/etcd; seq -f /var/lib/etcd/file%g 50 | xargs touch || :");
-        operator.expectCause("etcd3: the file system /var/lib/etcd has no free inodes");
+        expectCauseOnTmpfs("etcd3: the file system /var/lib/etcd has no free inodes");
         run(etcd3, "systemctl stop etcd; rm /var/lib/etcd/file*; mount -o remount,ro /var/lib/etcd");
-        operator.expectCause("etcd3: the file system /var/lib/etcd is mounted read-only");
+        expectCauseOnTmpfs("etcd3: the file system /var/lib/etcd is mounted read-only");
+    }
+
+    private Operator.Report expectCauseOnTmpfs(String pattern) {
+        return operator.expectCauses(List.of(pattern, "etcd3: the member keeps its data only in memory"));
+    }
+
+    private void followFirstStepOnTmpfs(Operator.Report report) throws IOException {
+        operator.paste(report.listScripts().getFirst());
+        cluster.awaitHealthy();
+        operator.expectCause("etcd3: the member keeps its data only in memory");
     }
 
     @Test
@@ -904,10 +914,10 @@ class DoctorExternalTest {
             for index in 1 2; do head -c 70m /dev/zero >0000000000000002-000000000000000$index.snap.broken; done
             """);
 
-        var report = operator.expectCause("etcd3: the file system /var/lib/etcd is full");
+        var report = expectCauseOnTmpfs("etcd3: the file system /var/lib/etcd is full");
 
         assertThat(report.text()).contains("etcd never removes " + DATA + "/member/snap/*.snap.broken: 2 files");
-        operator.followFirstStep(report);
+        followFirstStepOnTmpfs(report);
     }
 
     private String findMemberId(String name) {

@@ -14,6 +14,8 @@ import java.util.List;
  * @param parent the name of the setting that refers to that file, or an empty string
  */
 public record ComponentSetting(Kind kind, String name, String value, String file, String parent, boolean isSecret) {
+    private static final String IGNORED_PREFIX = "the ignored ";
+
     /** What the value is. Only the name of a {@link #VALUE} appears in a file. Other names serve messages. */
     public enum Kind {
         /** A flag or a field, which can be edited. */
@@ -23,7 +25,9 @@ public record ComponentSetting(Kind kind, String name, String value, String file
         /** The DNS names and addresses in the certificate to which the parent refers, separated by commas. */
         CERTIFICATE_NAMES,
         /** The presence of a systemd drop-in. */
-        DROP_IN
+        DROP_IN,
+        /** A flag or a variable that etcd ignores next to a configuration file, which lacks that value. */
+        IGNORED
     }
 
     public ComponentSetting(String name, String value, String file, String parent, boolean isSecret) {
@@ -43,6 +47,18 @@ public record ComponentSetting(Kind kind, String name, String value, String file
     static ComponentSetting ofDropIn(String file) {
         var name = "the drop-in " + file.substring(file.lastIndexOf('/') + 1);
         return new ComponentSetting(Kind.DROP_IN, name, "present", file, "", false);
+    }
+
+    /** Describes a flag or a variable without effect. */
+    static ComponentSetting ofIgnored(String written, String value, String file) {
+        var setting = of(written, value, file, "");
+        return new ComponentSetting(
+                Kind.IGNORED, IGNORED_PREFIX + written, setting.value(), file, "", setting.isSecret());
+    }
+
+    /** Returns the flag or the variable of a setting of the kind {@link Kind#IGNORED}. */
+    public String getIgnoredName() {
+        return name.substring(IGNORED_PREFIX.length());
     }
 
     static ComponentSetting of(String name, String value, String file, String parent) {

@@ -65,7 +65,7 @@ public record HostConfiguration(
             if (kubelet != null
                     && ControlPlaneComponent.ALL.stream()
                             .anyMatch(name -> host.manifest(name).isPresent())) {
-                components.add(readService(KUBELET, kubelet, Map.of(), resources));
+                components.add(readService(KUBELET, kubelet, resources));
             }
             components.forEach(component -> new StartupValueChecks(component, host).checkAll());
             return components;
@@ -114,17 +114,15 @@ public record HostConfiguration(
             host.manifest(name)
                     .map(file -> ComponentConfiguration.readManifest(name, file.path(), file.text(), resources))
                     .or(() -> Optional.ofNullable(host.units().get(unit))
-                            .map(found -> readService(
-                                    name, found, member.map(MemberFacts::flags).orElse(Map.of()), resources)))
+                            .map(found -> readService(name, found, resources)))
                     .ifPresent(components::add);
         }
         return components;
     }
 
-    private static ComponentConfiguration readService(
-            String name, SystemdUnitFacts unit, Map<String, String> flags, HostResources resources) {
+    private static ComponentConfiguration readService(String name, SystemdUnitFacts unit, HostResources resources) {
         var configuration = new ComponentConfiguration(name, resources);
-        new UnitSettingsReader(configuration, unit).read(flags);
+        new UnitSettingsReader(configuration, unit).read();
         new FileReferenceResolver(configuration, Optional.empty()).resolveAll();
         return configuration;
     }
@@ -142,7 +140,7 @@ public record HostConfiguration(
         if (kubeletUnit == null) {
             return List.of();
         }
-        var kubelet = readService(KUBELET, kubeletUnit, Map.of(), resources);
+        var kubelet = readService(KUBELET, kubeletUnit, resources);
         var endpoint = kubelet.findValue("--container-runtime-endpoint", "containerRuntimeEndpoint")
                 .orElse("");
         var name = RUNTIMES.stream().filter(endpoint::contains).findFirst().orElse(RUNTIMES.getLast());
@@ -151,7 +149,7 @@ public record HostConfiguration(
             return List.of(kubelet);
         }
         var runtime = new ComponentConfiguration(name, resources);
-        new UnitSettingsReader(runtime, runtimeUnit).read(Map.of());
+        new UnitSettingsReader(runtime, runtimeUnit).read();
         new ContainerdSettingsReader(runtime, kubelet).read();
         return List.of(runtime, kubelet);
     }

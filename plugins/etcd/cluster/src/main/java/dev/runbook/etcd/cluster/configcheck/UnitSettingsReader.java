@@ -2,11 +2,14 @@ package dev.runbook.etcd.cluster.configcheck;
 
 import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.etcd.cluster.configcheck.ConfigurationFault.Certainty;
+import dev.runbook.etcd.core.config.EtcdConfigFile;
+import dev.runbook.etcd.core.config.MemberConfigException;
 import dev.runbook.etcd.core.config.SystemdUnit;
 import dev.runbook.etcd.core.config.startup.EtcdFlags;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -21,6 +24,11 @@ record UnitSettingsReader(ComponentConfiguration configuration, SystemdUnitFacts
     /** The directives that have no effect, or whose effect is read from systemd. */
     private static final Set<String> SKIPPED =
             Set.of("Description", "Documentation", "ExecStart", "Environment", "EnvironmentFile");
+
+    private static final String CONFIG_FILE = "config-file";
+
+    /** A package's unit sets defaults, which a configuration file is meant to replace. */
+    private static final Pattern PACKAGED_UNIT = Pattern.compile("(/usr)?/lib/");
 
     /** Parses what systemctl prints about several units, and skips the units that do not exist. */
     static Map<String, SystemdUnitFacts> parseUnits(String output) {
@@ -39,8 +47,7 @@ record UnitSettingsReader(ComponentConfiguration configuration, SystemdUnitFacts
         return units;
     }
 
-    /** Reads the unit. {@code effectiveFlags} adds the flags that the component takes from its environment or a file. */
-    void read(Map<String, String> effectiveFlags) {
+    void read() {
         var texts = new LinkedHashMap<String, String>();
         var fragment = unit.properties().getOrDefault("FragmentPath", unit.unit());
         // The drop-in with which a run keeps a unit stopped is not part of the host's own configuration.
@@ -76,15 +83,10 @@ record UnitSettingsReader(ComponentConfiguration configuration, SystemdUnitFacts
                 .map(Map.Entry::getKey)
                 .findFirst()
                 .orElse(fragment);
-        service.ifPresent(found -> configuration.addCommandLine(found.expandCommand(environment), findFile));
-        var configFile = configuration.findValue("--config-file");
-        new TreeMap<>(effectiveFlags)
-                .forEach((name, value) -> configuration.add(
-                        "--" + name,
-                        value,
-                        configFile
-                                .or(() -> configuration.find("--" + name).map(ComponentSetting::file))
-                                .orElseGet(() -> findFile.apply(EtcdFlags.toVariableName(name)))));
+        boolean isEtcd = configuration.component().equals(ComponentConfiguration.ETCD);
+        if (service.isPresent() && !(isEtcd && readEtcdSettings(service.get(), environment, findFile))) {
+            configuration.addCommandLine(service.get().expandCommand(environment), findFile);
+        }
         new TreeMap<>(environment).forEach((name, value) -> {
             boolean becomesFlags =
                     unit.properties().getOrDefault("ExecStart", "").contains(name) || name.startsWith("ETCD");
@@ -92,6 +94,65 @@ record UnitSettingsReader(ComponentConfiguration configuration, SystemdUnitFacts
                 configuration.add("env[" + name + "].value", value, findFile.apply(name + "="));
             }
         });
+    }
+
+    /**
+     * Reads etcd's settings from its flags and variables, or from its configuration file, even if etcd would reject
+     * them. Returns false if the unit does not start etcd in a known way.
+     */
+    private boolean readEtcdSettings(
+            SystemdUnit service, Map<String, String> environment, UnaryOperator<String> findFile) {
+        Map<String, String> flags;
+        Map<String, String> all;
+        try {
+            flags = service.resolveFlags(environment);
+            all = new TreeMap<>(service.resolveFlagsAndVariables(environment));
+        } catch (MemberConfigException _) {
+            return false;
+        }
+        UnaryOperator<String> spell = name -> flags.containsKey(name) ? "--" + name : EtcdFlags.toVariableName(name);
+        var words = service.expandCommand(environment);
+        var path = all.getOrDefault(CONFIG_FILE, "");
+        if (path.isEmpty()) {
+            configuration.addCommandLine(words, findFile);
+            all.forEach((name, value) -> configuration.add("--" + name, value, findFile.apply(spell.apply(name))));
+            return true;
+        }
+        configuration.addCommandLine(
+                words.stream().takeWhile(word -> !word.startsWith("-")).toList(), findFile);
+        configuration.add("--" + CONFIG_FILE, path, findFile.apply(spell.apply(CONFIG_FILE)));
+        readConfigFile(path).ifPresent(used -> {
+            used.forEach((name, value) -> configuration.add("--" + name, value, path));
+            all.forEach((name, value) -> {
+                var file = findFile.apply(spell.apply(name));
+                if (isLost(name, value, used) && !PACKAGED_UNIT.matcher(file).lookingAt()) {
+                    configuration.add(ComponentSetting.ofIgnored(spell.apply(name), value, file));
+                }
+            });
+        });
+        return true;
+    }
+
+    /** Returns whether a setting next to the configuration file would change how a member with data runs. */
+    private static boolean isLost(String name, String value, Map<String, String> used) {
+        var inFile = used.getOrDefault(name, "");
+        return EtcdFlags.isKnown(name)
+                && !name.equals(CONFIG_FILE)
+                && !name.startsWith("initial-cluster")
+                && !value.equals(
+                        EtcdFlags.isBoolean(name)
+                                ? EtcdFlags.normalizeBoolean(inFile).orElse(inFile)
+                                : inFile);
+    }
+
+    private Optional<Map<String, String>> readConfigFile(String path) {
+        try {
+            return Optional.of(
+                    new TreeMap<>(EtcdConfigFile.parse(readText(path)).flags()));
+        } catch (MemberConfigException _) {
+            // The facts of the member report a file that is missing or invalid.
+            return Optional.empty();
+        }
     }
 
     private String readText(String path) {

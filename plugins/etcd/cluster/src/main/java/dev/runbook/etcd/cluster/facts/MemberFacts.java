@@ -5,6 +5,7 @@ import dev.runbook.engine.runtime.facts.FileFacts;
 import dev.runbook.etcd.cluster.facts.MemberConfigSource.SystemdUnitSource;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.core.config.startup.BackendQuota;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,11 +46,11 @@ public record MemberFacts(
 
     /**
      * Returns the connection settings for querying this member from other hosts. They use the first advertised client
-     * URL and the same certificate paths as on the member's own host.
+     * URL that is not a loopback address, and the same certificate paths as on the member's own host.
      */
     public EtcdConnectionConfig buildRemoteConnectionConfig() {
         return clientUrls.stream()
-                .findFirst()
+                .min(Comparator.comparing(url -> PeerUrls.isLoopbackOnly(List.of(url))))
                 .flatMap(url -> EtcdConnectionConfig.fromUrl(url, access.tls()))
                 .orElse(access);
     }

@@ -6,7 +6,6 @@ import dev.runbook.etcd.core.config.MemberConfigException;
 import dev.runbook.etcd.core.identity.PeerUrl;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -45,18 +44,28 @@ public final class PeerUrls {
 
     /** Returns the distinct hosts in member URLs, except loopback addresses, which do not identify a machine. */
     public static List<String> listRemoteHosts(Collection<String> urls) {
-        var hosts = new LinkedHashSet<String>();
+        return parseValid(urls).stream()
+                .filter(url -> !url.isReachableOnLoopback())
+                .map(EtcdUrl::host)
+                .distinct()
+                .toList();
+    }
+
+    /** Returns whether there are valid URLs, and each of them leads to the machine that dials it. */
+    public static boolean isLoopbackOnly(Collection<String> urls) {
+        return !parseValid(urls).isEmpty() && listRemoteHosts(urls).isEmpty();
+    }
+
+    public static List<EtcdUrl> parseValid(Collection<String> urls) {
+        var parsed = new ArrayList<EtcdUrl>();
         for (var text : normalize(urls)) {
             try {
-                var url = EtcdUrl.parse(text);
-                if (!url.isReachableOnLoopback()) {
-                    hosts.add(url.host());
-                }
+                parsed.add(EtcdUrl.parse(text));
             } catch (MemberConfigException invalidUrl) {
                 // Skip an invalid URL, which etcd itself could not use to reach the member.
             }
         }
-        return List.copyOf(hosts);
+        return parsed;
     }
 
     /** Returns the normalized URLs that etcd would accept as peer URLs. */

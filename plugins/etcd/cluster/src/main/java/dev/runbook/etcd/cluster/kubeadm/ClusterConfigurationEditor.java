@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -83,8 +84,22 @@ final class ClusterConfigurationEditor {
         return changed;
     }
 
-    boolean pinsEtcdImage() {
-        return findComponentField(ETCD, "imageTag").isPresent();
+    Optional<EtcdImagePin> findEtcdImagePin() {
+        return findComponentField(ETCD, "imageTag")
+                .map(ClusterConfigurationEditor::toText)
+                .filter(tag -> !tag.isEmpty())
+                .map(this::createPin);
+    }
+
+    /** Returns whether kubeadm writes the manifests of etcd. */
+    boolean managesEtcd() {
+        return findYamlNode(root, ETCD, "external").isEmpty();
+    }
+
+    EtcdImagePin createPin(String tag) {
+        var version = toText(root, "kubernetesVersion").flatMap(EtcdVersion::find);
+        return new EtcdImagePin(
+                tag, version.map(found -> OptionalInt.of(found.minor())).orElse(OptionalInt.empty()));
     }
 
     String toText() {
@@ -100,8 +115,7 @@ final class ClusterConfigurationEditor {
 
     /** Writes a setting to kubeadm's ClusterConfiguration. Returns false if there is no field for the setting. */
     boolean recordSetting(KubeadmSetting setting) {
-        // kubeadm does not manage the manifests of an external etcd.
-        boolean external = findYamlNode(root, ETCD, "external").isPresent();
+        boolean external = !managesEtcd();
         return switch (setting) {
             case KubeadmSetting.ComponentFlag(var component, var name, var value) -> {
                 if (external && name.equals("etcd-servers") && value.isPresent()) {
@@ -233,15 +247,30 @@ final class ClusterConfigurationEditor {
         }
         var local = getOrCreateSection(ETCD);
         var repository = toText(local, "imageRepository").or(() -> toText(root, "imageRepository"));
-        if (!repository.equals(Optional.of(parts.group(1)))) {
-            setStringField(local, "imageRepository", parts.group(1));
+        boolean isSameRepository = repository.equals(Optional.of(parts.group(1)));
+        var pin = createPin(parts.group(2));
+        if (pin.failsWithin(0)) {
+            // Without a pin, kubeadm writes an image that suits its flags, and never downgrades a member.
+            changed |= local.getValue()
+                    .removeIf(entry -> toText(entry.getKeyNode()).equals("imageTag"));
+        } else if (findEtcdImagePin().isPresent()
+                || !isSameRepository
+                || !pin.isCoveredByDefaultImage()
+                || pin.tag().contains("@")) {
+            // An existing pin, another repository or a digest shows that kubeadm's own image may not be available.
+            if (!isSameRepository) {
+                setStringField(local, "imageRepository", parts.group(1));
+            }
+            setStringField(local, "imageTag", pin.tag());
         }
-        setStringField(local, "imageTag", parts.group(2));
-        EtcdVersion.fromImage(image).ifPresent(release -> {
-            var renamed = EtcdFlagChanges.forTargetVersion(readArguments(ETCD), release);
-            renamed.removed().forEach(name -> setArgument(ETCD, name, Optional.empty()));
-            renamed.set().forEach((name, value) -> setArgument(ETCD, name, Optional.of(value)));
-        });
+        // The arguments must suit the image that kubeadm writes.
+        EtcdVersion.fromImage(image)
+                .filter(_ -> findEtcdImagePin().isPresent() || pin.hasMinorVersionOfDefaultImage())
+                .ifPresent(release -> {
+                    var renamed = EtcdFlagChanges.forTargetVersion(readArguments(ETCD), release);
+                    renamed.removed().forEach(name -> setArgument(ETCD, name, Optional.empty()));
+                    renamed.set().forEach((name, value) -> setArgument(ETCD, name, Optional.of(value)));
+                });
         return true;
     }
 

@@ -4,6 +4,7 @@ import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.engine.runtime.plan.HostPlan;
 import dev.runbook.engine.runtime.plan.Plan;
@@ -262,10 +263,8 @@ public final class KubeadmConfigUpdate {
         for (var setting : settings) {
             if (!configuration.recordSetting(setting)) {
                 unsupported.add(setting.describe());
-            } else if (setting instanceof KubeadmSetting.EtcdImage(var image) && configuration.pinsEtcdImage()) {
-                warnings.add(NewControlPlaneFacts.createFollowUpNote(
-                        CONFIG_MAP + " pins etcd to " + image + ", and `kubeadm upgrade` will keep this image",
-                        "to let kubeadm choose the etcd version again, remove etcd.local.imageTag with " + EDIT));
+            } else if (setting instanceof KubeadmSetting.EtcdImage(var image) && configuration.managesEtcd()) {
+                warnings.add(describeEtcdImage(configuration, image));
             }
         }
         warnAboutSettingsThatNeedPatches(unsupported);
@@ -288,6 +287,35 @@ public final class KubeadmConfigUpdate {
                 new LinkedHashMap<>(Map.of(host, hostPlan)),
                 false,
                 rollsBack));
+    }
+
+    /** Says what kubeadm will do with the etcd image that the run has installed. */
+    private static Problem describeEtcdImage(ClusterConfigurationEditor configuration, String image) {
+        var pin = configuration.findEtcdImagePin();
+        if (pin.isPresent()) {
+            return NewControlPlaneFacts.createFollowUpNote(
+                    CONFIG_MAP + " pins etcd to " + image + ", and `kubeadm upgrade` will keep this image"
+                            + pin.get()
+                                    .describeLimit()
+                                    .map(limit -> ". But " + limit)
+                                    .orElse(""),
+                    "to let kubeadm choose the etcd version again, remove etcd.local.imageTag with " + EDIT);
+        }
+        var omitted = configuration.createPin(image.substring(image.lastIndexOf("/etcd:") + "/etcd:".length()));
+        var summary = CONFIG_MAP + " does not pin etcd to " + image;
+        return omitted.isCoveredByDefaultImage() && !omitted.failsWithin(0)
+                ? NewControlPlaneFacts.createFollowUpNote(
+                        summary
+                                + ". `kubeadm join` uses kubeadm's own image, and `kubeadm upgrade` installs it if it is newer",
+                        "to keep this image, set etcd.local.imageTag with " + EDIT
+                                + omitted.describeLimit()
+                                        .map(limit -> ". But " + limit)
+                                        .orElse(""))
+                : NewControlPlaneFacts.createFollowUpWarning(
+                        summary + ", because " + omitted.describeLimit().orElseThrow(),
+                        "add members with "
+                                + SuggestedCommand.apply("add-member").inBackticks()
+                                + " instead of `kubeadm join`, which would use kubeadm's own image");
     }
 
     private void warnAboutSettingsMissingFromConfigMap(List<String> settings, String reason) {

@@ -8,6 +8,7 @@ import dev.runbook.LocalBinaries;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.ShellCall;
+import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.engine.runtime.facts.FileFacts;
@@ -203,5 +204,38 @@ class HostConfigurationTest {
                 new ArrayList<>(List.of("sh", "-euc", call.script().readText() + "\"$@\"", "sh", call.function()));
         command.addAll(call.arguments());
         return assertDoesNotThrow(() -> LocalBinaries.run(directory, command));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        --name a                                    | --data-dir=/srv                          | the ignored.*
+        --config-file DIR/etcd.yml --snapshot-count=5 | the ignored --snapshot-count=5         | --snapshot-count=5
+        --config-file DIR/etcd.yml                  | the ignored ETCD_DATA_DIR=/srv           | .*ETCD_NAME.*
+        """)
+    void readsWhatEtcdTakesFromFlagsVariablesAndFile(String flags, String present, String absent) throws Exception {
+        Files.writeString(directory.resolve("etcd.yml"), "name: a\n");
+        var unit = new SystemdUnitFacts(
+                "etcd.service",
+                Map.of(
+                        "Environment",
+                        "ETCD_NAME=a ETCD_DATA_DIR=/srv",
+                        "ExecStart",
+                        "{ path=/usr/bin/etcd ; argv[]=/usr/bin/etcd " + flags.replace("DIR", directory.toString())
+                                + " ; ignore_errors=no }"),
+                false);
+        var host = FactEdits.withUnit(unit)
+                .apply(HostFacts.outsideControlPlane(
+                        "a", new HostQueryResult.NodeIdentity("root", 0, "a", Instant.MAX), Duration.ZERO));
+
+        var configuration = HostConfiguration.collect(
+                host,
+                queries -> queries.stream()
+                        .map(query -> answer(query, text -> text))
+                        .toList());
+
+        assertThat(configuration.settings().get("etcd"))
+                .map(setting -> setting.name() + "=" + setting.value())
+                .contains(present)
+                .noneMatch(setting -> setting.matches(absent));
     }
 }

@@ -186,4 +186,32 @@ class ClusterConfigurationTest {
         }
         return configuration.toText();
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1.33.4, '',       3.5.30-0, ''",
+        "1.34.3, '',       3.5.30-0, ''",
+        "1.34.3, '',       3.6.8-0,  ''",
+        "1.33.4, '',       3.6.8-0,  3.6.8-0",
+        "1.34.3, '',       3.7.1-0,  3.7.1-0",
+        "1.33.4, 3.6.8-0,  3.7.1-0,  ''",
+        "1.34.3, 3.5.16-0, 3.5.30-0, 3.5.30-0",
+        "1.36.3, 3.6.8-0,  3.5.30-0, ''"
+    })
+    void pinsEtcdOnlyIfKubeadmNeedsThePinAndCanStartIt(String kubernetes, String before, String tag, String after)
+            throws MemberConfigException {
+        var configuration = ClusterConfigurationEditor.parse("""
+            apiVersion: kubeadm.k8s.io/v1beta4
+            etcd: {local: {imageTag: "%s"}}
+            imageRepository: registry.k8s.io
+            kubernetesVersion: v%s
+            """.formatted(before, kubernetes));
+
+        configuration.recordSetting(new KubeadmSetting.EtcdImage("registry.k8s.io/etcd:" + tag));
+
+        assertThat(EtcdImagePin.read(configuration.toText())
+                        .map(EtcdImagePin::tag)
+                        .orElse(""))
+                .isEqualTo(after);
+    }
 }

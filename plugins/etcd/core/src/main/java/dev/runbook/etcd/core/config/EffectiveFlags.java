@@ -73,10 +73,11 @@ final class EffectiveFlags {
         }
     }
 
-    /** Rejects mutually exclusive etcd settings, regardless of where they are set. */
+    /** Rejects mutually exclusive etcd settings and unknown feature gates, regardless of where they are set. */
     static void checkConflicts(Map<String, String> effective, Optional<EtcdVersion> version)
             throws MemberConfigException {
         throwIfRejected(MutuallyExclusiveFlags.findConflict(effective, version));
+        throwIfRejected(version.flatMap(known -> EtcdFlags.findRejectedFeatureGate(effective, known)));
     }
 
     private static void validateBooleanFlag(String written, String flag, String value) throws MemberConfigException {

@@ -153,6 +153,12 @@ public record SystemdUnit(
         return resolveCommand(variables).parseEtcdArguments().values();
     }
 
+    /** Returns the etcd flags together with those that variables set. Nothing is validated, and no file is read. */
+    public Map<String, String> resolveFlagsAndVariables(Map<String, String> variables) throws MemberConfigException {
+        return EffectiveFlags.mergeFlagsWithEnvironment(
+                resolveFlags(variables), resolveCommand(variables).environment());
+    }
+
     /** Returns the ExecStart command as {@code systemctl show} prints it after {@code argv[]=}. */
     public String formatCommand() {
         return command.stream().map(UnitFileToken::value).collect(joining(" "));

@@ -7,6 +7,7 @@ import com.google.protobuf.Descriptors.DescriptorValidationException;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -81,7 +82,10 @@ final class KubernetesSchemas {
     private KubernetesSchemas() {
         try (var resource = Objects.requireNonNull(KubernetesSchemas.class.getResourceAsStream(RESOURCE), RESOURCE);
                 var decompressed = new GZIPInputStream(resource)) {
-            FileDescriptorSet.parseFrom(decompressed).getFileList().forEach(file -> {
+            var files =
+                    new ArrayList<>(FileDescriptorSet.parseFrom(decompressed).getFileList());
+            files.addAll(BetaKindTable.read());
+            files.forEach(file -> {
                 sources.put(file.getName(), file);
                 toApiVersion(file.getPackage()).ifPresent(version -> fileByApiVersion.put(version, file.getName()));
             });

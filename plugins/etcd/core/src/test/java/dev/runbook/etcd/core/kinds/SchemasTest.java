@@ -67,6 +67,10 @@ class SchemasTest {
                 "apps/v1 Deployment",
                 "rbac.authorization.k8s.io/v1 Role",
                 "networking.k8s.io/v1beta1 Ingress",
+                "coordination.k8s.io/v1beta1 LeaseCandidate",
+                "resource.k8s.io/v1beta2 DeviceTaintRule",
+                "scheduling.k8s.io/v1beta1 Workload",
+                "scheduling.k8s.io/v1beta1 PodGroup",
                 "apiextensions.k8s.io/v1 CustomResourceDefinition",
                 "internal.apiserver.k8s.io/v1alpha1 StorageVersion",
                 "flowcontrol.apiserver.k8s.io/v1 FlowSchema")) {

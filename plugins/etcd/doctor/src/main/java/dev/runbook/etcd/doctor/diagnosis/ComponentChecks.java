@@ -5,6 +5,7 @@ import static dev.runbook.etcd.cluster.facts.ControlPlaneComponent.ETCD;
 import static dev.runbook.etcd.doctor.evidence.ComponentState.KUBELET;
 
 import dev.runbook.api.facts.SystemdUnitFacts;
+import dev.runbook.api.model.Problem;
 import dev.runbook.engine.formats.text.SpellingSuggester;
 import dev.runbook.etcd.cluster.components.HeldComponents;
 import dev.runbook.etcd.cluster.components.SystemdUnitManager;
@@ -27,6 +28,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Finds out why a component does not start, from its configuration, its files and the fatal message in its log. */
 record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFacts host, String component) {
@@ -243,10 +245,22 @@ record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFa
     }
 
     private Optional<Cause> describeInvalidConfiguration(String defect) {
-        var edit = NextStep.createManualStep("Correct the setting that the log names.");
+        // The log of etcd names the setting only in a field that is not quoted.
+        var reasons = host.problems().stream()
+                .filter(problem -> component.equals(ETCD) && problem.code().equals("member-config"))
+                .map(Problem::summary)
+                .toList();
+        var edit = NextStep.createManualStep(
+                reasons.isEmpty() ? "Correct the setting that the log names." : "Correct that setting.");
         var start = buildStartStep("Once the setting is correct, start " + component + ".");
-        return describeExit(
-                CauseKind.INVALID_CONFIGURATION, "exits because its configuration has " + defect, edit, start);
+        var evidence = Stream.concat(reasons.stream(), quoteLog().stream()).toList();
+        return Optional.of(Cause.onHost(
+                CauseKind.INVALID_CONFIGURATION,
+                host,
+                component + " exits because its configuration has " + defect,
+                evidence,
+                edit,
+                start));
     }
 
     Optional<Cause> describeDeniedDataDirectory(List<String> evidence) {

@@ -78,9 +78,10 @@ record HostChecks(ClusterView cluster, ShellCommandBuilder commands, HostFacts h
     }
 
     List<String> listNotes() {
-        return host.problems().stream()
+        var accepted = host.problems().stream()
                 .filter(problem -> problem.code().equals(SudoLogException.CODE) && problem.severity() == Severity.NOTE)
-                .map(problem -> "On " + host.host() + ", " + problem.summary() + ". You have accepted that.")
+                .map(problem -> "On " + host.host() + ", " + problem.summary() + ". You have accepted that.");
+        return Stream.concat(accepted, new BootChecks(cluster, commands, host).listNotes().stream())
                 .toList();
     }
 

@@ -14,7 +14,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** Finds the faults that plans report as {@code cannot-restart}, and withholds advice that they defeat. */
+/** Finds the faults that show at a later start, such as those that plans report as {@code cannot-restart}, and withholds advice that they defeat. */
 record RestartChecks(ClusterView cluster, ShellCommandBuilder commands) {
     /** The kinds of causes that make many startup prerequisites fail, and that have a better remedy. */
     private static final Set<CauseKind> DEEPER_KINDS = EnumSet.of(
@@ -58,6 +58,11 @@ record RestartChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 reviewed.add(describe(fault));
             }
         }
+        for (HostFacts host : cluster.reachableHosts()) {
+            reviewed.addAll(new BootChecks(cluster, commands, host).findCauses());
+            reviewed.addAll(new IgnoredSettingChecks(cluster, host).findCauses());
+        }
+        new KubeadmPinChecks(cluster).findCause().ifPresent(reviewed::add);
         return reviewed;
     }
 

@@ -9,6 +9,7 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.cluster.kubeadm.EtcdImagePin;
 import dev.runbook.etcd.doctor.evidence.Kubectl.RequestFailedException;
 import dev.runbook.etcd.doctor.evidence.ServiceObservation.ObservedLease;
 import dev.runbook.etcd.doctor.evidence.ServiceObservation.SkippedCheck;
@@ -62,6 +63,14 @@ final class ClusterObjectReader {
             }
         }
         return found;
+    }
+
+    /** Returns nothing for a cluster that kubeadm does not manage. */
+    List<ServiceObservation.KubeadmPin> readKubeadmPin() throws NodeUnreachableException, RequestFailedException {
+        return server.list("/api/v1/namespaces/kube-system/configmaps" + BY_NAME + "kubeadm-config").stream()
+                .flatMap(map -> EtcdImagePin.read(readText(map, "/data/ClusterConfiguration")).stream())
+                .map(ServiceObservation.KubeadmPin::new)
+                .toList();
     }
 
     /** Leases with the time just before they were read, so that a slow request does not make them look old. */

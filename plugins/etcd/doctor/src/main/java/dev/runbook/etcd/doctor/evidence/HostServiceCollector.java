@@ -62,6 +62,9 @@ final class HostServiceCollector {
 
     List<ServiceObservation> collect() throws NodeUnreachableException {
         var apiServer = sampleProcesses().get(API_SERVER);
+        if (!lacksLeader) {
+            found.addAll(new BootCollector(host).collect(node));
+        }
         if (!lacksLeader && apiServer != null && !apiServer.failsHealthCheck()) {
             sendRequests(apiServer.passesHealthCheck());
         }

@@ -91,7 +91,8 @@ record ServiceCollector(NodeSet nodes, ClusterFacts facts, BiConsumer<String, No
                     new ExtensionReader(server)::read,
                     () -> new ControllerReader(server).readWork(host.identity().clock()),
                     () -> new ControllerReader(server).readPermissions(errors),
-                    () -> HostServiceCollector.writeOtherKinds(server));
+                    () -> HostServiceCollector.writeOtherKinds(server),
+                    () -> new ClusterObjectReader(server).readKubeadmPin());
             // Any server can answer these requests, so the servers share them.
             var results = new ArrayList<ServiceObservation>();
             for (int index = servers.indexOf(server); index < tasks.size(); index += servers.size()) {

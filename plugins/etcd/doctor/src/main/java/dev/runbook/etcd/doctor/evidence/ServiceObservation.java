@@ -1,5 +1,6 @@
 package dev.runbook.etcd.doctor.evidence;
 
+import dev.runbook.etcd.cluster.kubeadm.EtcdImagePin;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -144,6 +145,23 @@ public sealed interface ServiceObservation {
      */
     record RequiredWebhook(String name, String configuration, List<String> resources, Optional<String> serviceProblem)
             implements ServiceObservation {}
+
+    /** Something that works now, and that the next boot of the host would not bring back. */
+    record BootFault(String host, Type kind, String subject) implements ServiceObservation {
+        public enum Type {
+            /** The subject is a running unit that nothing starts at boot. */
+            UNIT_NOT_STARTED,
+            /** The subject is the mount point of the member's data, which was mounted by hand. */
+            DISK_NOT_MOUNTED,
+            /** The subject is a file on tmpfs that a component needs. */
+            FILE_IN_MEMORY,
+            /** The subject is swap space that /etc/fstab enables. */
+            SWAP_ENABLED
+        }
+    }
+
+    /** The etcd image that kubeadm's ConfigMap prescribes. */
+    record KubeadmPin(EtcdImagePin pin) implements ServiceObservation {}
 
     /** A check that could not be made. The host is empty if the check concerns the whole cluster. */
     record SkippedCheck(String subject, Optional<String> host, String reason) implements ServiceObservation {}

@@ -26,7 +26,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -56,6 +55,9 @@ public final class ApiClient implements AutoCloseable {
 
     private static final int CONCURRENT_REQUESTS = 16;
     private static final int READ_ATTEMPTS = 3;
+
+    /** How long one request may wait in all. A throttling API server asks for up to 32 s at a time. */
+    private static final Duration MAX_THROTTLING = Duration.ofMinutes(2);
 
     /**
      * The request timeout exceeds the API server's 60 s limit, so that the server's more specific error arrives first.
@@ -134,7 +136,7 @@ public final class ApiClient implements AutoCloseable {
         }
     }
 
-    private static ApiClient create(Config config, String description) throws IOException, GeneralSecurityException {
+    static ApiClient create(Config config, String description) throws IOException, GeneralSecurityException {
         config.setUserAgent("runbook");
         // Disable the client library's retries. After a retried create request, it would be unclear which client
         // created the object.
@@ -401,7 +403,7 @@ public final class ApiClient implements AutoCloseable {
                 if (!e.isTemporary() || attempt == READ_ATTEMPTS) {
                     throw e;
                 }
-                LockSupport.parkNanos(Duration.ofMillis(300L * attempt).toNanos());
+                pause(Duration.ofMillis(300L * attempt));
             }
         }
     }
@@ -417,6 +419,55 @@ public final class ApiClient implements AutoCloseable {
             HttpRequest.Builder request, UnaryOperator<String> redactor, Consumer<String> warnings)
             throws ApiException {
         var built = request.build();
+        var response = exchange(built);
+        var waited = Duration.ZERO;
+        for (var delay = findRetryDelay(built, response); delay.isPresent(); delay = findRetryDelay(built, response)) {
+            waited = waited.plus(delay.get());
+            if (waited.compareTo(MAX_THROTTLING) > 0 || Thread.currentThread().isInterrupted()) {
+                break;
+            }
+            pause(delay.get());
+            response = exchange(built);
+        }
+        var body = parseResponseBody(response.body());
+        if (response.isSuccessful() && body instanceof ObjectNode fields) {
+            for (var header : response.headers("Warning")) {
+                var warning = WARNING.matcher(header);
+                if (warning.matches()) {
+                    warnings.accept(redactor.apply(warning.group(1).replaceAll("\\\\(.)", "$1")));
+                }
+            }
+            return fields;
+        }
+        throw new ApiException(
+                response.code(),
+                redactor.apply(body.path("message")
+                        .asString("the API server sent an unexpected response with HTTP status " + response.code())),
+                body);
+    }
+
+    /**
+     * Returns the delay in Retry-After if the request can be repeated. A write is repeated only after the status 429,
+     * with which the server has not processed it.
+     */
+    private static Optional<Duration> findRetryDelay(HttpRequest request, HttpResponse<byte[]> response) {
+        boolean canRepeat = response.code() == 429
+                || (response.code() == 503 && request.method().equals("GET"));
+        return response.headers("Retry-After").stream()
+                .filter(seconds -> canRepeat && seconds.matches("\\d{1,9}"))
+                .findFirst()
+                .map(seconds -> Duration.ofSeconds(Math.max(1, Long.parseLong(seconds))));
+    }
+
+    private static void pause(Duration delay) {
+        try {
+            Thread.sleep(delay);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private HttpResponse<byte[]> exchange(HttpRequest built) throws ApiException {
         var subject = built.method() + " " + built.uri().getHost() + built.uri().getRawPath();
         var watch = Stopwatch.createStarted();
         HttpResponse<byte[]> response;
@@ -434,21 +485,7 @@ public final class ApiClient implements AutoCloseable {
                 subject,
                 response.code(),
                 watch.elapsed().toMillis());
-        var body = parseResponseBody(response.body());
-        if (response.isSuccessful() && body instanceof ObjectNode fields) {
-            for (var header : response.headers("Warning")) {
-                var warning = WARNING.matcher(header);
-                if (warning.matches()) {
-                    warnings.accept(redactor.apply(warning.group(1).replaceAll("\\\\(.)", "$1")));
-                }
-            }
-            return fields;
-        }
-        throw new ApiException(
-                response.code(),
-                redactor.apply(body.path("message")
-                        .asString("the API server sent an unexpected response with HTTP status " + response.code())),
-                body);
+        return response;
     }
 
     private static JsonNode parseResponseBody(byte @Nullable [] body) {

@@ -269,6 +269,7 @@ public final class AddMemberStep extends ControlPlaneStep<AddMemberStep.Paramete
         cluster.members().stream()
                 .filter(peer -> !membersToRemove.contains(peer))
                 .forEach(peer -> checkPeerAllowsJoin(context, peer, cluster).ifPresent(problems::add));
+        problems.addAll(new JoinAddressChecks(context.facts(), member, cluster).findProblems());
         return problems;
     }
 

@@ -463,8 +463,13 @@ public final class StageEtcdVersionStep extends ControlPlaneStep<StageEtcdVersio
         private static final Pattern UNUSED_BY_MEMBERS = Pattern.compile("proxy-.*|discovery.*");
 
         List<Problem> findProblems() {
-            return EtcdFlagChanges.findFlagsUnsupportedByVersion(member.flags(), next).stream()
-                    .flatMap(flag -> checkUnsupportedFlag(flag).stream())
+            var gate = EtcdFlags.findRejectedFeatureGate(member.flags(), next)
+                    .map(reason -> Problem.onHost(
+                            host.host(), CODE, reason, "remove that gate from --feature-gates of the member first"));
+            return Stream.concat(
+                            gate.stream(),
+                            EtcdFlagChanges.findFlagsUnsupportedByVersion(member.flags(), next).stream()
+                                    .flatMap(flag -> checkUnsupportedFlag(flag).stream()))
                     .toList();
         }
 

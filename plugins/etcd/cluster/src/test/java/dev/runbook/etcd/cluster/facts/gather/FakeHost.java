@@ -160,6 +160,8 @@ public record FakeHost(
                     ForeignPathsQuery _,
                     UnitAccountQuery _,
                     StartupRequirementQuery _ -> new HostQueryResult.NotFoundResult();
+            case PluginQuery runtime
+            when runtime.equals(ContainerRuntimeCollector.RUNTIME) -> new HostQueryResult.NotFoundResult();
             case PluginQuery _ -> throw new AssertionError("unexpected query: " + query);
         };
     }

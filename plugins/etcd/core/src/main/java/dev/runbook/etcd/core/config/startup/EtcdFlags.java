@@ -22,6 +22,23 @@ public final class EtcdFlags {
     private static final Set<String> FALSE = Set.of("0", "f", "F", "FALSE", "false", "False");
     private static final Map<String, FlagDefinition> FLAGS = loadFlagTable();
 
+    /** The minor version that introduced each feature gate (etcd: server/features, and pkg/featuregate for the last two). */
+    private static final Map<String, Integer> FEATURE_GATES = Map.ofEntries(
+            Map.entry("CompactHashCheck", 6),
+            Map.entry("InitialCorruptCheck", 6),
+            Map.entry("LeaseCheckpoint", 6),
+            Map.entry("LeaseCheckpointPersist", 6),
+            Map.entry("SetMemberLocalAddr", 6),
+            Map.entry("StopGRPCServiceOnDefrag", 6),
+            Map.entry("TxnModeWriteWithSharedBuffer", 6),
+            Map.entry("FastLeaseKeepAlive", 7),
+            Map.entry("PriorityRequest", 7),
+            Map.entry("AllAlpha", 6),
+            Map.entry("AllBeta", 6));
+
+    /** The last minor version whose feature gates are final. */
+    private static final int LAST_MINOR_OF_GATES = 7;
+
     private EtcdFlags() {}
 
     /**
@@ -91,6 +108,26 @@ public final class EtcdFlags {
                 ? Optional.of("etcd " + version + " would fail to start with --" + name + ", which was added in 3."
                         + version.minor() + "." + since)
                 : Optional.empty();
+    }
+
+    /** Returns why an etcd version that has {@code --feature-gates} rejects the value among the given flags. */
+    public static Optional<String> findRejectedFeatureGate(Map<String, String> flags, EtcdVersion version) {
+        var gates = flags.getOrDefault(MutuallyExclusiveFlags.FEATURE_GATES, "");
+        if (version.minor() < 6 || version.minor() > LAST_MINOR_OF_GATES || gates.contains("$(")) {
+            return Optional.empty();
+        }
+        for (var gate : gates.split(",", -1)) {
+            var parts = gate.split("=", 2);
+            var name = parts[0].strip();
+            if (!gate.isEmpty() && FEATURE_GATES.getOrDefault(name, Integer.MAX_VALUE) > version.minor()) {
+                return Optional.of("etcd " + version + " has no feature gate " + name + " and would fail to start");
+            }
+            if (!gate.isEmpty()
+                    && (parts.length < 2 || normalizeBoolean(parts[1].strip()).isEmpty())) {
+                return Optional.of("etcd would fail to start: the feature gate " + name + " must be true or false");
+            }
+        }
+        return Optional.empty();
     }
 
     private static Map<String, FlagDefinition> loadFlagTable() {

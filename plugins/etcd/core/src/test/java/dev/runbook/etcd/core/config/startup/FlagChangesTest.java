@@ -62,4 +62,14 @@ class FlagChangesTest {
                         Map.of("enable-v2", "true", "name", "etcd1"), new EtcdVersion(3, 6, 13)))
                 .containsExactly("enable-v2");
     }
+
+    @Test
+    void rejectsFeatureGateThatTheVersionLacks() {
+        var flags = Map.of("feature-gates", "InitialCorruptCheck=true, FastLeaseKeepAlive=false");
+
+        assertThat(EtcdFlags.findRejectedFeatureGate(flags, new EtcdVersion(3, 7, 1)))
+                .isEmpty();
+        assertThat(EtcdFlags.findRejectedFeatureGate(flags, new EtcdVersion(3, 6, 14)))
+                .contains("etcd 3.6.14 has no feature gate FastLeaseKeepAlive and would fail to start");
+    }
 }

@@ -1,0 +1,49 @@
+package dev.runbook.etcd.operations.members;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.etcd.cluster.facts.FactEdits;
+import dev.runbook.etcd.cluster.facts.MemberStatusResult.ClusterMember;
+import dev.runbook.etcd.cluster.facts.SampleFacts;
+import dev.runbook.etcd.cluster.planning.LiveEtcdCluster;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class JoinAddressChecksTest {
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+        OWN,                    OWN,                    https://0.0.0.0:2380,   ''
+        https://etcd1:2380,     OWN,                    https://0.0.0.0:2380,   ''
+        http://localhost:2380,  OWN,                    https://0.0.0.0:2380,   member update
+        https://[::1]:2380,     OWN,                    https://0.0.0.0:2380,   member update
+        https://192.0.2.9:2380, OWN,                    https://0.0.0.0:2380,   member update
+        http://etcd1:2380,      OWN,                    https://0.0.0.0:2380,   member update
+        OWN,                    OWN,                    https://127.0.0.1:2380, --listen-peer-urls
+        OWN,                    http://localhost:2380,  https://0.0.0.0:2380,   --initial-advertise-peer-urls
+        """)
+    void refusesJoinThroughUrlThatCannotWork(String listed, String joiningUrl, String listening, String expected) {
+        var first = FactEdits.withFlag("listen-peer-urls", listening)
+                .apply(SampleFacts.external().of("etcd1"));
+        var id = first.memberStatus().orElseThrow().memberId();
+        var url = listed.replace("OWN", first.member().orElseThrow().peerUrls().getFirst());
+        var cluster = new LiveEtcdCluster(
+                "c1", Optional.of(id), List.of(new ClusterMember(id, "etcd1", List.of(url), false)), Map.of(id, first));
+        var second = SampleFacts.external().of("etcd2");
+        var configured = second.member().orElseThrow();
+        var member = FactEdits.copy(
+                configured,
+                Map.of(
+                        "peerUrls",
+                        List.of(joiningUrl.replace("OWN", configured.peerUrls().getFirst()))));
+
+        var problems = new JoinAddressChecks(second, member, cluster).findProblems();
+
+        assertThat(problems)
+                .hasSize(expected.isEmpty() ? 0 : 1)
+                .allSatisfy(problem ->
+                        assertThat(problem.summary() + problem.next()).contains(expected));
+    }
+}
