@@ -140,7 +140,7 @@ class PlaybooksTest extends LocalShellsTestBase {
         succeed(PLAY + """
             - {command: /usr/bin/python3 server.py, async: 300, poll: 0}
             - wait_for: {path: ready}
-            - {uri: {url: 'http://localhost:1/ready', unix_socket: DIR/socket}, register: r, failed_when: r.content != 'answer'}
+            - {uri: {url: 'http://localhost:1/ready', unix_socket: DIR/socket, return_content: true}, register: r, failed_when: r.content != 'answer'}
         """);
     }
 

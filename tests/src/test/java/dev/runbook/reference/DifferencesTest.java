@@ -52,14 +52,8 @@ class DifferencesTest extends LocalShellsTestBase {
                 "text\n",
                 "tree/file",
                 "",
-                "a.yml",
-                "{}",
-                "host_vars/b.yml",
-                "port: 1",
-                "roles/checked/tasks/main.yml",
-                "[]",
-                "roles/checked/meta/main.yml",
-                "argument_specs: {main: {options: {a: {type: dict, options: {b: {}, c: {}}, mutually_exclusive: [[b, c]]}}}}");
+                "bin/policy-rc.d",
+                "");
         for (var file : files.entrySet()) {
             var path = directory.resolve(file.getKey());
             Files.createDirectories(path.getParent());
@@ -67,6 +61,7 @@ class DifferencesTest extends LocalShellsTestBase {
         }
         Files.write(directory.resolve("binary"), new byte[] {-1, 0, -2});
         Files.setAttribute(directory.resolve("bin/aptitude"), "unix:mode", 0755);
+        Files.setAttribute(directory.resolve("bin/policy-rc.d"), "unix:mode", 0755);
         Files.setAttribute(directory.resolve("bin/apt-mark"), "unix:mode", 0755);
         Files.createSymbolicLink(directory.resolve("tree/link"), Path.of("file"));
         shellWrapper = "PATH=" + directory + "/bin:$PATH; export PATH; ";
@@ -104,7 +99,6 @@ class DifferencesTest extends LocalShellsTestBase {
         var unaffected = new StringBuilder();
         for (var entry : cases) {
             affected.append(toPlay("all", get(entry, "warns")).repeat(2));
-            unaffected.append(toPlay("a", get(entry, "unaffected")));
         }
 
         var warnings = listProblems(affected + REFUSED_PLAY, Difference.CODE);
@@ -122,13 +116,18 @@ class DifferencesTest extends LocalShellsTestBase {
                     .asString()
                     .contains("(also at ");
         }
+        for (var entry : readEntries("modules")) {
+            if (entry.containsKey("unaffected")) {
+                unaffected.append(toPlay("a", get(entry, "unaffected")));
+            }
+        }
         assertThat(listProblems(unaffected + REFUSED_PLAY, Difference.CODE)).isEmpty();
         assertThat(listErrors()).singleElement().asString().contains("no_such_module");
     }
 
     @Test
     void warnsOnceForAllStages() throws Exception {
-        var task = "{set_fact: {a: 1, cacheable: true}}";
+        var task = "{debug: {}, when: \"r is defined and 'a' in r.msg\"}";
         var shown = new ArrayList<Problem>();
         try (var plan = prepare(toPlay("a", task + ",\n {command: 'true', failed_when: false},\n " + task))) {
             assertThat(plan.plan().warnings())
@@ -167,7 +166,7 @@ class DifferencesTest extends LocalShellsTestBase {
         var softly = new SoftAssertions();
         var page = new StringBuilder("| Difference | What the plan does |\n|---|---|\n");
         for (var entry : readEntries("language")) {
-            var handling = "Warns.";
+            var handling = entry.containsKey("warns") ? "Warns." : "Refuses the task.";
             if (entry.containsKey("harmless")) {
                 handling = "Needs no warning. " + get(entry, "harmless");
             } else if (entry.containsKey("warns")) {
@@ -180,7 +179,6 @@ class DifferencesTest extends LocalShellsTestBase {
                         .isEmpty();
                 softly.assertThat(listErrors()).isEmpty();
             } else if (!entry.containsKey("test")) {
-                handling = "Refuses the task.";
                 problems.clear();
                 plan(toPlay("a", get(entry, "refuses")));
                 softly.assertThat(listErrors().toString())

@@ -32,4 +32,21 @@ class FactRenewalTest extends LocalShellsTestBase {
         assertThat(messages).contains("a: play True", "a: others True", "a: time False Linux");
         assertThat(listRecapRows(result)).singleElement().asString().startsWith("a: ok=9 ");
     }
+
+    @Test
+    void givesBatchTheFactsThatEarlierBatchesHaveLeft() throws Exception {
+        var result = apply("""
+            - hosts: a,b
+              serial: 1
+              environment: {SITE: north, PATH: "{{ ansible_env.PATH }}:/opt"}
+              tasks:
+                - debug: {msg: "early {{ hostvars.b.ansible_facts.system is defined }} {{ ansible_env.SITE }}"}
+                - set_fact: {started: "{{ ansible_date_time.iso8601_micro }}", cacheable: true}
+                - {command: "true", delegate_to: b}
+                - debug: {msg: "later {{ ansible_facts.started > hostvars.a.started }}"}
+            """);
+
+        assertThat(result.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
+        assertThat(messages).contains("a: early False north", "b: early True north", "b: later True");
+    }
 }

@@ -140,10 +140,22 @@ public sealed interface ModuleCall {
     /**
      * New variables of the host.
      *
-     * @param isFromFile whether the values come from {@link ModuleFiles#readVariables}, and so have a lower precedence
+     * @param origin decides the precedence of the values
      */
-    record Variables(Map<String, Object> values, Map<String, Object> fields, boolean isFromFile)
-            implements ModuleCall {}
+    record Variables(Map<String, Object> values, Map<String, Object> fields, Origin origin) implements ModuleCall {
+        /** Where the values come from. */
+        public enum Origin {
+            /** From {@link ModuleFiles#readVariables}, so the variables of tasks override them. */
+            FILE,
+            TASK,
+            /** From a task, which also makes them facts of the host. */
+            FACT
+        }
+
+        public boolean isFromFile() {
+            return origin == Origin.FILE;
+        }
+    }
 
     /** Adds a host to groups, which become children of {@code parents}, and gives that host variables. */
     record Membership(

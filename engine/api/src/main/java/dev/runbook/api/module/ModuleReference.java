@@ -35,7 +35,7 @@ public record ModuleReference(
      *
      * @param names the arguments, keywords or result fields that it concerns
      * @param text a clause that describes the difference
-     * @param note the hint of a warning, or the reason why a difference is harmless
+     * @param note the hint of a warning or a refusal, or the reason why a difference is harmless
      * @param affects tests an evaluated task, for which the engine then warns or refuses
      */
     public record Difference(
@@ -63,19 +63,19 @@ public record ModuleReference(
         return with(names, difference, Difference.Handling.HARMLESS, reason, _ -> false);
     }
 
-    /** Declares a difference of which a plan warns once, naming the tasks that it affects. */
+    /** Declares a difference that prevents harm, or whose effect no plan can tell. A plan warns once, naming the tasks. */
     public ModuleReference warnsIf(Predicate<ModuleContext> affects, String names, String difference, String hint) {
         return with(names, difference, Difference.Handling.WARNS, hint, affects);
     }
 
     /** Declares a difference for which a plan refuses the tasks that it affects. */
-    public ModuleReference refusesIf(Predicate<ModuleContext> affects, String names, String difference) {
-        return with(names, difference, Difference.Handling.REFUSES, "", affects);
+    public ModuleReference refusesIf(Predicate<ModuleContext> affects, String names, String difference, String hint) {
+        return with(names, difference, Difference.Handling.REFUSES, hint, affects);
     }
 
     /** Declares the values of an argument that the module or its step refuses by itself. */
     public ModuleReference limits(String names, String difference) {
-        return refusesIf(Difference.REPORTED_ELSEWHERE, names, difference);
+        return refusesIf(Difference.REPORTED_ELSEWHERE, names, difference, "");
     }
 
     private ModuleReference with(

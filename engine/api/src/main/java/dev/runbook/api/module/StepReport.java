@@ -1,6 +1,7 @@
 package dev.runbook.api.module;
 
 import dev.runbook.api.model.CommandResult;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -25,14 +26,14 @@ public interface StepReport {
         return Optional.of(Set.of());
     }
 
-    /** Returns a hint for a field that is undefined although Ansible has it, and that an author is likely to use. */
-    default Optional<String> explainMissingField(String name) {
-        return Optional.empty();
-    }
-
     /** Returns whether {@link #addFields} reads from the host, so that the stage must end after the step. */
     default boolean readsHost() {
         return false;
+    }
+
+    /** Returns the fields that Ansible's result may have although most results lack them, such as {@code stdout}. Reading them is refused. */
+    default List<String> listUnavailableFields() {
+        return List.of();
     }
 
     /** Returns whether the stage must end before the step too, for {@link #prepare}. */

@@ -29,6 +29,9 @@ public interface TaskKeywords {
 
     boolean registersResult();
 
+    /** Returns whether the task has or inherits a keyword such as {@code notify}. */
+    boolean hasKeyword(String name);
+
     /** Returns false if the task has a literal {@code changed_when: false}. */
     boolean mayReportChange();
 

@@ -39,7 +39,16 @@ class InterpreterCasesTest {
 
     @Test
     void printsTheSameMessagesForRolesAsAnsible() throws Exception {
-        for (var each : InterpreterCase.readAll(InterpreterCase.DIRECTORY.resolve("roles.txt"))) {
+        assertSameMessagesAsAnsible("roles.txt");
+    }
+
+    @Test
+    void printsTheSameMessagesForValuesAsAnsible() throws Exception {
+        assertSameMessagesAsAnsible("values.txt");
+    }
+
+    private void assertSameMessagesAsAnsible(String file) throws Exception {
+        for (var each : InterpreterCase.readAll(InterpreterCase.DIRECTORY.resolve(file))) {
             var playbook = Objects.requireNonNull(each.files().get(InterpreterCase.RUNBOOK));
 
             var expected = ansible.ask(

@@ -111,7 +111,7 @@ public final class MinimalPlugin implements Plugin {
     }
 
     private static ModuleCall setFact(ModuleContext context) {
-        return new ModuleCall.Variables(takeRemainingArguments(context), Map.of(), /* isFromFile= */ false);
+        return new ModuleCall.Variables(takeRemainingArguments(context), Map.of(), ModuleCall.Variables.Origin.TASK);
     }
 
     private static ModuleCall groupBy(ModuleContext context) {

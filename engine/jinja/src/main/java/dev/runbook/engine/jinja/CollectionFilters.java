@@ -167,6 +167,14 @@ final class CollectionFilters {
     private static Object combineSets(String operation, Object left, Object right) {
         var items = toList(left);
         var others = toList(right);
+        if (!operation.equals("symmetric_difference")
+                && Stream.concat(items.stream(), others.stream()).allMatch(PythonSet::accepts)) {
+            return switch (operation) {
+                case "union" -> PythonSet.union(items, others);
+                case "intersect" -> PythonSet.intersect(items, others);
+                default -> PythonSet.difference(items, others);
+            };
+        }
         if (operation.equals("union")) {
             items.addAll(others);
         } else if (operation.equals("symmetric_difference")) {
@@ -179,8 +187,11 @@ final class CollectionFilters {
             items.removeIf(item -> second.contains(item) == operation.equals("difference"));
         }
         var result = keepDistinct(items, item -> item);
-        if (result.size() > 1 && result.stream().anyMatch(Values::isNumber)) {
-            throw unsupported("\"" + operation + "\" for numbers, whose order depends on Python's hash tables,");
+        // Ansible keeps the order of the input if an item cannot be hashed.
+        boolean usesSets = Stream.concat(toList(left).stream(), others.stream())
+                .noneMatch(item -> item instanceof List || item instanceof Map);
+        if (usesSets && result.size() > 1 && result.stream().anyMatch(Values::isNumber)) {
+            throw unsupported("\"" + operation + "\" for these numbers, whose order depends on Python's hash tables,");
         }
         return result;
     }
@@ -260,6 +271,9 @@ final class CollectionFilters {
         var listMerge = asString(arguments.take("list_merge", "replace"));
         if (!listMerge.matches("replace|keep|(append|prepend)(_rp)?")) {
             throw invalid("list_merge must be replace, keep, append, prepend, append_rp or prepend_rp");
+        }
+        if (mappings.size() == 1) {
+            return mappings.getFirst();
         }
         // The direction matters if a key is a mapping in the first and third operand, but not in the second.
         return mappings.reversed().stream()

@@ -66,7 +66,8 @@ final class Filters {
                     arguments.stream().forEach(Values::requireDefined);
                 }
             }
-            return arguments.passTo("\"" + name + "\"", given -> operation.apply(input, given));
+            return OwnWording.check(
+                    name, input, arguments.passTo("\"" + name + "\"", given -> operation.apply(input, given)));
         } catch (JinjaException e) {
             if (e.kind() == JinjaException.Kind.UNDEFINED) {
                 return new Undefined(e);

@@ -86,6 +86,8 @@ final class Interpreter {
     private final AtomicInteger iterations;
     private int depth;
 
+    private boolean keepsUndefinedParts;
+
     /** The innermost construct that is being evaluated, for a failure that the guard reports from another thread. */
     private volatile Optional<Lexer.Token> current = Optional.empty();
 
@@ -123,7 +125,8 @@ final class Interpreter {
         depth = outer.depth + 1;
     }
 
-    Object run(List<Statement> body, boolean needsGuard) {
+    Object run(List<Statement> body, boolean needsGuard, boolean mayBeIncomplete) {
+        keepsUndefinedParts = mayBeIncomplete;
         try {
             var frame = new Frame();
             if (!needsGuard) {
@@ -155,7 +158,7 @@ final class Interpreter {
         return switch (output.size()) {
             case 0 -> NONE;
             case 1 -> {
-                var value = Values.toOutput(output.getFirst(), isVariable);
+                var value = Values.toOutput(output.getFirst(), isVariable, keepsUndefinedParts);
                 Values.checkOutputSize(value);
                 yield value;
             }
@@ -185,7 +188,7 @@ final class Interpreter {
             case Statement.Output(var term) -> {
                 var value = evaluatePrinted(term, frame);
 
-                var printed = Values.toOutput(value, isVariable);
+                var printed = Values.toOutput(value, isVariable, keepsUndefinedParts);
                 if (printed != NONE) {
                     output.size = Values.checkSize(output.size + Values.checkOutputSize(printed));
                     output.values.add(copyLiterals(value, false));
@@ -366,6 +369,7 @@ final class Interpreter {
                         evaluateArguments(arguments, frame).map(value -> copyLiterals(value, false)));
             case Term.Test(var input, var name, var arguments) ->
                 Filters.applyTest(name, evaluate(input, frame), evaluateArguments(arguments, frame));
+            case Term.Unpacked(var items) -> toList(evaluate(items, frame));
             case Term.Capture(var body) -> capture(body, frame.enter());
         };
     }
@@ -435,7 +439,10 @@ final class Interpreter {
 
     private List<Object> evaluateAll(List<Term> terms, Frame frame) {
         var values = new ArrayList<Object>();
-        terms.forEach(term -> values.add(evaluate(term, frame)));
+        for (var term : terms) {
+            var value = evaluate(term, frame);
+            values.addAll(term instanceof Term.Unpacked ? toList(value) : List.of(value));
+        }
         return values;
     }
 

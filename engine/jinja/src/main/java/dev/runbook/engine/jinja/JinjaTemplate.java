@@ -185,22 +185,27 @@ public final class JinjaTemplate {
      * @param variables returns the value of a variable, or an {@link Undefined}. The values are never modified.
      */
     public Object evaluate(Function<String, Object> variables) {
-        return evaluate(variables, _ -> false);
+        return evaluate(variables, _ -> false, /* mayBeIncomplete= */ false);
     }
 
     /**
-     * Evaluates the template like {@link #evaluate(Function)}. A short template that only inserts small values cannot exceed
+     * Evaluates the value of a variable, in which a list or a mapping may have undefined parts. A short template that only inserts small values cannot exceed
      * a limit, so it is spared the change to the thread of an {@code EvaluationGuard}, which costs more than the evaluation.
      *
      * @param isSmall returns whether a variable is a short string or a number that needs no evaluation
      */
     public Object evaluate(Function<String, Object> variables, Predicate<String> isSmall) {
+        return evaluate(variables, isSmall, /* mayBeIncomplete= */ true);
+    }
+
+    private Object evaluate(Function<String, Object> variables, Predicate<String> isSmall, boolean mayBeIncomplete) {
         exceededLimit.ifPresent(failure -> {
             throw failure;
         });
         Object result;
         try {
-            result = new Interpreter(source, syntax, isVariable, variables).run(body, !insertsOnly(isSmall));
+            result = new Interpreter(source, syntax, isVariable, variables)
+                    .run(body, !insertsOnly(isSmall), mayBeIncomplete);
         } catch (JinjaException e) {
             if (e.kind() == JinjaException.Kind.LIMIT) {
                 exceededLimit = Optional.of(e);

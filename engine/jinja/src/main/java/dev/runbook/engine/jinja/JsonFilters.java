@@ -90,6 +90,9 @@ record JsonFilters(Optional<String> indent, boolean sortsKeys, boolean isAscii) 
         try {
             return convert(JsonMapper.shared().readValue(text, Object.class));
         } catch (JacksonException e) {
+            if (text.contains("NaN") || text.contains("Infinity")) {
+                throw JinjaException.unsupported("from_json for a text with NaN or Infinity");
+            }
             throw invalid("the input of from_json is not valid JSON: " + e.getOriginalMessage());
         }
     }

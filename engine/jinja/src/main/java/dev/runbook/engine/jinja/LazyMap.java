@@ -100,7 +100,7 @@ public final class LazyMap extends AbstractMap<Object, Object> {
                                 && !names.contains("!" + key)
                                 && !key.toString()
                                         .matches(
-                                                "skip\\w+|unreachable|msg|rc|std(out|err)(_lines)?|attempts|results|json|failed_when_result")))) {
+                                                "skip\\w+|unreachable|msg|rc|std(out|err)(_lines)?|attempts|results|json|false_condition|(changed|failed)_when_result|(failed_when_suppressed_)?exception")))) {
             throw JinjaException.of(
                     JinjaException.Kind.UNSUPPORTED,
                     Problem.onCommandLine(

@@ -191,6 +191,9 @@ final class Lexer {
         int end = offset;
         while (openBrackets > 0 || !skip(closing)) {
             if (!token.region(offset, text.length()).lookingAt()) {
+                if (offset < text.length() && Character.isLetter(text.codePointAt(offset))) {
+                    throw unsupported("a name that is not ASCII").at(source.positionOf(offset, 1));
+                }
                 throw offset == text.length()
                         ? invalid("the tag is not closed")
                         : invalid("unexpected character " + text.charAt(offset)).at(source.positionOf(offset, 1));

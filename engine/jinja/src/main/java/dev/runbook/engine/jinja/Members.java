@@ -137,7 +137,8 @@ final class Members {
         return Optional.ofNullable(
                 switch (owner) {
                     case String text
-                    when OF_STRING.contains(name) -> bind(arguments -> StringMethods.call(text, name, arguments));
+                    when OF_STRING.contains(name) ->
+                        bind(arguments -> OwnWording.check(name, text, StringMethods.call(text, name, arguments)));
                     case Map<?, ?> _
                     when OF_MAPPING.contains(name) -> bind(arguments -> callOnMapping(asMap(owner), name, arguments));
                     case List<?> _ when OF_LIST.contains(name) -> bind(arguments -> callOnList(owner, name, arguments));

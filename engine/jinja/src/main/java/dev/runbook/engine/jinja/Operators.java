@@ -78,7 +78,12 @@ final class Operators {
             throw SecretValues.createMisuseError();
         }
         if (!Values.isNumber(left) || !Values.isNumber(right)) {
-            throw invalid("cannot apply " + operator + " to " + typeName(left) + " and " + typeName(right));
+            // The keys of a mapping are a list here, but a set in Python.
+            if (operator.equals("-") && left instanceof List && right instanceof List) {
+                throw unsupported("subtracting one list from another without the filter \"difference\"");
+            }
+            throw Values.createOperandError(
+                    "cannot apply " + operator + " to " + typeName(left) + " and " + typeName(right), left, right);
         }
         if (Set.of("/", "//", "%").contains(operator) && !isTrue(right)) {
             throw invalid("division by zero");
@@ -141,7 +146,7 @@ final class Operators {
 
     static boolean contains(Object container, Object item) {
         return switch (container) {
-            case String text -> text.contains(asString(item));
+            case String text -> OwnWording.requireMatch(text, text.contains(asString(item)));
             case Map<?, ?> map ->
                 map.containsKey(Values.asKey(item)) || !(LazyMap.lookUp(map, item) instanceof Undefined);
             default -> toList(container).stream().anyMatch(each -> areEqual(each, item));

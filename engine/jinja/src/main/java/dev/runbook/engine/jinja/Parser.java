@@ -91,7 +91,7 @@ final class Parser {
             case "include" -> parseInclude();
             case "import" -> parseImport();
             case "from" -> parseFromImport();
-            case "extends", "call", "autoescape", "do", "break", "continue" ->
+            case "extends", "call", "autoescape", "print", "do", "break", "continue" ->
                 throw locate(unsupported("the tag {% " + tag.text() + " %}"), tag);
             default -> throw locate(invalid("unexpected tag \"" + tag.text() + "\""), tag);
         };
@@ -420,7 +420,11 @@ final class Parser {
             if (peek().kind() == Kind.NAME && matches(tokens.get(index + 1), "=")) {
                 var name = expectName();
                 expect("=");
-                named.put(name, parseExpression());
+                if (named.put(name, parseExpression()) != null) {
+                    throw locate(invalid("the argument \"" + name + "\" is repeated"), tokens.get(index - 1));
+                }
+            } else if (accept("*")) {
+                positional.add(new Term.Unpacked(parseExpression()));
             } else {
                 positional.add(parseExpression());
             }

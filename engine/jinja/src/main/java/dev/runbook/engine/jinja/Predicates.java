@@ -91,14 +91,19 @@ final class Predicates {
                                     arguments.takeFlag("multiline"))
                             .toJava()
                             .matcher(EvaluationGuard.addCheckpoints(toText(value)));
-                    return name.equals("match") ? matcher.lookingAt() : matcher.find();
+                    return switch (name.equals("regex") ? asString(arguments.take("match_type", "search")) : name) {
+                        case "match" -> matcher.lookingAt();
+                        case "search" -> matcher.find();
+                        case "fullmatch" -> matcher.matches();
+                        default -> throw invalid("match_type must be search, match or fullmatch");
+                    };
                 };
-            case "changed", "change", "failed", "failure", "skipped", "skip" ->
-                (value, _) ->
-                        readFlag(value, name.startsWith("c") ? "changed" : name.startsWith("f") ? "failed" : "skipped");
-            case "succeeded", "success", "successful" -> (value, _) -> !isTrue(readFlag(value, "failed"));
-            case "unreachable" -> (value, _) -> isTrue(readFlag(value, name));
-            case "reachable" -> (value, _) -> !isTrue(readFlag(value, "unreachable"));
+            case "changed", "change" -> (value, _) -> isChanged(value);
+            case "failed", "failure" -> (value, _) -> hasFlag(value, "failed");
+            case "skipped", "skip" -> (value, _) -> hasFlag(value, "skipped");
+            case "succeeded", "success", "successful" -> (value, _) -> !hasFlag(value, "failed");
+            case "unreachable" -> (value, _) -> hasFlag(value, name);
+            case "reachable" -> (value, _) -> !hasFlag(value, "unreachable");
             case "version", "version_compare" -> Predicates::compareVersions;
             default -> null;
         };
@@ -127,9 +132,20 @@ final class Predicates {
     }
 
     /** Reads a flag from the registered result of a task. */
-    private static Object readFlag(Object result, String flag) {
-        return Filters.applyFilter(
-                "default", LazyMap.lookUp(Values.asMap(result), flag), new Arguments(List.of(false), Map.of()));
+    private static boolean hasFlag(Object result, String flag) {
+        return Operators.contains(Values.asMap(result), flag) && isTrue(LazyMap.lookUp(Values.asMap(result), flag));
+    }
+
+    /** As in Ansible, a result without the flag has changed if one of its items has. */
+    private static boolean isChanged(Object result) {
+        var fields = Values.asMap(result);
+        if (Operators.contains(fields, "changed") || !(LazyMap.lookUp(fields, "results") instanceof List<?> items)) {
+            return hasFlag(result, "changed");
+        }
+        if (items.isEmpty()) {
+            throw invalid("the result has neither `changed` nor an item in `results`");
+        }
+        return items.getFirst() instanceof Map && items.stream().anyMatch(item -> hasFlag(item, "changed"));
     }
 
     private static boolean isSame(Object value, Arguments arguments) {
@@ -148,10 +164,12 @@ final class Predicates {
     private static boolean compareVersions(Object value, Arguments arguments) {
         var other = arguments.take("version");
         var operator = asString(arguments.take("operator", "eq"));
-        boolean isStrict = arguments.takeFlag("strict");
-        var type = isStrict
-                ? "strict"
-                : asString(arguments.takeOptional("version_type").orElse("loose"));
+        var strict = arguments.takeOptional("strict");
+        var named = arguments.takeOptional("version_type").map(Values::asString);
+        if (strict.isPresent() && named.isPresent()) {
+            throw invalid("a version cannot have both `strict` and `version_type`");
+        }
+        var type = strict.filter(Values::isTrue).isPresent() ? "strict" : named.orElse("loose");
         return Operators.holds(
                 Map.of("=", "==", "<>", "!=").getOrDefault(operator, operator),
                 (long) compare(parseVersion(value, type), parseVersion(other, type)),
@@ -164,7 +182,9 @@ final class Predicates {
             return parseLooseVersion(version);
         }
         if (!type.matches("strict|semver|semantic")) {
-            throw unsupported("the version type \"" + type + "\"");
+            throw type.equals("pep440")
+                    ? unsupported("the version type \"pep440\"")
+                    : invalid("unknown version type \"" + type + "\"");
         }
         var parts = (type.equals("strict") ? STRICT_VERSION : SEMANTIC_VERSION).matcher(toText(version));
         if (!parts.matches()) {

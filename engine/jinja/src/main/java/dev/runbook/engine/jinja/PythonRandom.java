@@ -64,6 +64,9 @@ final class PythonRandom {
     static Object shuffle(Object value, Arguments arguments) {
         var random = new PythonRandom(
                 arguments.takeOptional("seed").filter(Values::isTrue).orElse(NONE));
+        if (Values.isNumber(value) || value == NONE) {
+            return value;
+        }
         var items = toList(value);
         for (int i = items.size() - 1; i > 0; i--) {
             Collections.swap(items, i, random.nextBelow(i + 1));
@@ -75,6 +78,9 @@ final class PythonRandom {
         if (seed == NONE) {
             return new BigInteger(
                     Interpreter.getController("a random value without `seed`").drawRandomSeed(), 16);
+        }
+        if (seed instanceof Double) {
+            throw JinjaException.unsupported("a decimal number as a seed");
         }
         return seed instanceof String text
                 ? new BigInteger(HexFormat.of().formatHex(text.getBytes(UTF_8)) + TextFilters.hash(text, "sha512"), 16)

@@ -71,9 +71,14 @@ final class RegexFilters {
         var pattern = compile(source, arguments.takeFlag("ignorecase"), arguments.takeFlag("multiline"));
         var matches = listMatches(pattern.toJava(), text);
         long count = asLong(arguments.take("count", 0L));
+        var replaced = count == 0 ? matches : matches.subList(0, Math.clamp(count, 0, matches.size()));
+        long required = asLong(arguments.take("mandatory_count", 0L));
+        if (required != 0 && required != replaced.size()) {
+            throw invalid("the pattern must match " + required + " times, but matches " + replaced.size() + " times");
+        }
         var result = new StringBuilder();
         int copied = 0;
-        for (var match : count == 0 ? matches : matches.subList(0, Math.clamp(count, 0, matches.size()))) {
+        for (var match : replaced) {
             result.append(text, copied, match.start())
                     .append(translateErrors(() -> pattern.expand(replacement, match::group)));
             Values.checkSize(result.length());

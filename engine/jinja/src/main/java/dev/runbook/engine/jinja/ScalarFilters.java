@@ -45,12 +45,13 @@ final class ScalarFilters {
             case "type_debug" ->
                 (value, _) -> switch (value) {
                     case String _ -> "str";
-                    case Long _ -> "int";
+                    case Long _, BigInteger _ -> "int";
                     case Double _ -> "float";
                     case Boolean _ -> "bool";
                     case List<?> _ -> "list";
                     case Map<?, ?> _ -> "dict";
                     case JinjaValue.None _ -> "NoneType";
+                    case JinjaValue.Tuple _ -> "tuple";
                     default -> throw Values.createTypeError("a plain value", value);
                 };
             case "mandatory" ->

@@ -81,9 +81,11 @@ final class SecretValues {
         try {
             return requireDefined(computation.get());
         } catch (JinjaException e) {
-            throw e.kind() == JinjaException.Kind.UNREADABLE || e.kind() == JinjaException.Kind.LIMIT
-                    ? e
-                    : invalid(operation + " failed for a value that contains a secret");
+            throw switch (e.kind()) {
+                case UNREADABLE, LIMIT -> e;
+                case UNSUPPORTED -> JinjaException.unsupported(operation + " for this value, which contains a secret,");
+                case INVALID, UNDEFINED, SECRET -> invalid(operation + " failed for a value that contains a secret");
+            };
         }
     }
 

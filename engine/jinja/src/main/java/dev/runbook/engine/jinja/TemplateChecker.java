@@ -241,6 +241,7 @@ public final class TemplateChecker {
         return switch (term) {
             case Term.Literal(var value) -> JinjaType.of(value);
             case Term.Embedded _ -> ANY;
+            case Term.Unpacked(var items) -> check(items);
             case Term.Located(var token, var inner) -> {
                 current = token;
                 yield checkOperation(inner, isOptional);

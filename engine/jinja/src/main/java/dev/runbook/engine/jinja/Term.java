@@ -37,6 +37,9 @@ sealed interface Term {
 
     record Call(Term callee, ArgumentList arguments) implements Term {}
 
+    /** An argument of the form {@code *items}. */
+    record Unpacked(Term items) implements Term {}
+
     record Filter(Term input, String name, ArgumentList arguments) implements Term {}
 
     record Test(Term input, String name, ArgumentList arguments) implements Term {}

@@ -10,15 +10,16 @@ import static dev.runbook.engine.jinja.Values.toText;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.runbook.engine.jinja.JinjaValue.Tuple;
-import java.net.URL;
-import java.net.URLDecoder;
-import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -30,9 +31,7 @@ import java.util.stream.IntStream;
 /** The filters that produce or transform text. */
 final class TextFilters {
     private static final Pattern WORD = Pattern.compile("(?U)[^-\\s({\\[<]+");
-    private static final Pattern URL = Pattern.compile(
-            "(?<scheme>[a-z][a-z0-9+.-]*)://(?<netloc>(?<hostname>[a-z0-9_.-]+|\\[[0-9a-f:]+])(?::(?<port>\\d{1,5}))?)"
-                    + "(?<path>/[^?#\\s]*)?(?:\\?(?<query>[^#\\s]*))?(?:#(?<fragment>\\S*))?");
+
     private static final Map<String, String> HASHES =
             Map.of("md5", "MD5", "sha1", "SHA-1", "sha256", "SHA-256", "sha384", "SHA-384", "sha512", "SHA-512");
 
@@ -71,16 +70,10 @@ final class TextFilters {
                 (value, _) -> asString(value)
                         .substring(0, asString(value).lastIndexOf('/') + 1)
                         .replaceFirst("(?<=[^/])/+\\z", "");
-            case "urlsplit" -> TextFilters::splitUrl;
-            case "urlencode" ->
-                (value, _) -> URLEncoder.encode(asString(value), UTF_8)
-                        .replace("+", "%20")
-                        .replace("*", "%2A")
-                        .replace("%7E", "~")
-                        .replace("%2F", "/");
-            case "b64encode" ->
-                (value, _) -> Base64.getEncoder().encodeToString(toText(value).getBytes(UTF_8));
-            case "b64decode" -> (value, _) -> decodeBase64(asString(value));
+            case "urlsplit" -> UrlFilters::split;
+            case "urlencode" -> (value, _) -> UrlFilters.encode(value);
+            case "b64encode" -> TextFilters::encodeBase64;
+            case "b64decode" -> TextFilters::decodeBase64;
             case "hash" -> (value, arguments) -> hash(value, asString(arguments.take("hashtype", "sha1")));
             case "password_hash" -> PasswordHash::compute;
             case "md5" -> (value, _) -> hash(value, name);
@@ -88,14 +81,13 @@ final class TextFilters {
             case "regex_replace" -> RegexFilters::replace;
             case "regex_search" -> RegexFilters::search;
             case "regex_findall" -> RegexFilters::findAll;
-            case "regex_escape" -> (value, _) -> toText(value).replaceAll("[()\\[\\]{}?*+\\-|^$\\\\.&~#\\s]", "\\\\$0");
+            case "regex_escape" -> TextFilters::escapePattern;
             case "to_json" -> JsonFilters::toJson;
             case "to_nice_json" -> JsonFilters::toNiceJson;
             case "from_json" -> (value, _) -> JsonFilters.parse(asString(value));
             case "from_yaml" -> (value, _) -> YamlFilters.parse(value);
             case "from_yaml_all" -> (value, _) -> YamlFilters.parseAll(value);
-            case "urldecode" ->
-                (value, _) -> URLDecoder.decode(asString(value).replaceAll("%(?!\\p{XDigit}{2})", "%25"), UTF_8);
+            case "urldecode" -> (value, _) -> UrlFilters.decode(value);
             case "to_uuid" -> TextFilters::createUuid;
             case "center" -> TextFilters::center;
             case "truncate" -> TextFilters::truncate;
@@ -109,6 +101,15 @@ final class TextFilters {
             default -> null;
         };
         return Optional.ofNullable(filter);
+    }
+
+    private static String escapePattern(Object value, Arguments arguments) {
+        var special = switch (asString(arguments.take("re_type", "python"))) {
+            case "python" -> "[()\\[\\]{}?*+\\-|^$\\\\.&~#\\s]";
+            case "posix_basic" -> "[\\].\\[^$*\\\\]";
+            default -> throw invalid("re_type must be python or posix_basic");
+        };
+        return toText(value).replaceAll(special, "\\\\$0");
     }
 
     private static String quoteForShell(String text) {
@@ -145,31 +146,44 @@ final class TextFilters {
         var postfix = asString(arguments.takeKeyword("postfix").orElse(bare));
         var body =
                 (decoration + asString(value).replace("\n", "\n" + decoration)).replace(decoration + "\n", bare + "\n");
-        return style.opening() + (prefix.isEmpty() || prefix.equals("\n") ? prefix : prefix + "\n") + body + "\n"
-                + postfix + style.closing();
+        int prefixCount =
+                Values.checkSize(asLong(arguments.takeKeyword("prefix_count").orElse(1L)));
+        int postfixCount =
+                Values.checkSize(asLong(arguments.takeKeyword("postfix_count").orElse(1L)));
+        Values.checkSize((prefix.length() + 1L) * prefixCount + (postfix.length() + 1L) * postfixCount);
+        return style.opening()
+                + (prefix.isEmpty() || prefix.equals("\n") ? prefix : prefix + "\n").repeat(prefixCount)
+                + body
+                + ("\n" + postfix).repeat(postfixCount)
+                + style.closing();
     }
 
-    private static Object splitUrl(Object value, Arguments arguments) {
-        var component = asString(arguments.take("query"));
-        var url = URL.matcher(asString(value));
-        if (!url.matches() || !URL.namedGroups().containsKey(component)) {
-            throw unsupported("urlsplit('" + component + "') for this form of URL");
-        }
-        var text = Optional.ofNullable(url.group(component));
-        return switch (component) {
-            case "port" -> text.<Object>map(Long::valueOf).orElse(NONE);
-            case "hostname" -> text.orElseThrow().replaceAll("[\\[\\]]", "");
-            default -> text.orElse("");
+    private static Charset takeEncoding(Arguments arguments) {
+        var name = asString(arguments.take("encoding", "utf-8"));
+        return switch (name.toLowerCase(Locale.ROOT).replaceAll("[-_]", "")) {
+            case "utf8" -> UTF_8;
+            case "utf16le" -> StandardCharsets.UTF_16LE;
+            case "utf16be" -> StandardCharsets.UTF_16BE;
+            default -> throw unsupported("the encoding \"" + name + "\"");
         };
     }
 
-    private static String decodeBase64(String text) {
-        var encoded = text.replaceAll("\\s", "");
-        if (encoded.length() % 4 != 0) {
+    private static String encodeBase64(Object value, Arguments arguments) {
+        var bytes = toText(value).getBytes(takeEncoding(arguments));
+        return (arguments.takeFlag("urlsafe") ? Base64.getUrlEncoder() : Base64.getEncoder()).encodeToString(bytes);
+    }
+
+    private static String decodeBase64(Object value, Arguments arguments) {
+        var encoding = takeEncoding(arguments);
+        var encoded = toText(value).replaceAll("\\s", "");
+        if (arguments.takeFlag("urlsafe")) {
+            encoded = encoded.replace('-', '+').replace('_', '/');
+        }
+        if (encoded.length() % 4 != 0 && encoded.matches("[A-Za-z0-9+/]*")) {
             throw invalid("the input of b64decode is incomplete");
         }
         try {
-            return UTF_8.newDecoder()
+            return encoding.newDecoder()
                     .decode(ByteBuffer.wrap(Base64.getDecoder().decode(encoded)))
                     .toString();
         } catch (IllegalArgumentException | CharacterCodingException _) {
@@ -214,6 +228,9 @@ final class TextFilters {
     }
 
     private static Object truncate(Object value, Arguments arguments) {
+        if (value instanceof List || value instanceof Map) {
+            throw unsupported("\"truncate\" for " + Values.typeName(value));
+        }
         var text = asString(value);
         int length = asInt(arguments.take("length", 255L));
         boolean splitsWords = arguments.takeFlag("killwords");

@@ -87,8 +87,18 @@ public final class Values {
         return switch (actual) {
             case Undefined(var failure) -> failure;
             case Secret _ -> SecretValues.createMisuseError();
-            default -> invalid("expected " + expected + ", not " + typeName(actual));
+            default -> createOperandError("expected " + expected + ", not " + typeName(actual), actual);
         };
+    }
+
+    /** Only the plain types have all their operations here, so Python may accept what fails for any other type. */
+    static JinjaException createOperandError(String message, Object... operands) {
+        for (var operand : operands) {
+            if (operand instanceof JinjaValue && operand != NONE) {
+                return unsupported("this operation on " + typeName(operand));
+            }
+        }
+        return invalid(message);
     }
 
     static String typeName(Object value) {
@@ -194,6 +204,9 @@ public final class Values {
         if (value instanceof String || value instanceof Long || value instanceof Boolean || value == NONE) {
             return value;
         }
+        if (value instanceof Number) {
+            throw unsupported("a decimal number or an integer of more than 64 bits as a key");
+        }
         throw createTypeError("a string or an integer as a key", value);
     }
 
@@ -214,12 +227,21 @@ public final class Values {
 
     /** Converts a value that leaves a template. Ansible requires all parts to be defined, and turns tuples into lists. The value of a variable may contain a mapping that cannot be listed, such as an entry of {@code hostvars}. */
     static Object toOutput(Object value, boolean isVariable) {
+        return toOutput(value, isVariable, /* keepsUndefinedParts= */ false);
+    }
+
+    /** Like {@link #toOutput(Object, boolean)}. A variable that passes on a list or a mapping keeps its undefined and unevaluated parts. */
+    static Object toOutput(Object value, boolean isVariable, boolean keepsUndefinedParts) {
+        UnaryOperator<Object> convertPart = part -> keepsUndefinedParts && part instanceof Undefined
+                ? part
+                : toOutput(part, isVariable, keepsUndefinedParts);
         return switch (requireDefined(value)) {
             case Tuple(GroupingFilters.Group _)
             when !isVariable -> throw unsupported("printing a whole group of groupby");
-            case List<?> _, Tuple _ -> mapItems(value, item -> toOutput(item, isVariable));
+            case List<?> _, Tuple _ -> mapItems(value, convertPart);
             case LazyMap lazy when isVariable && lazy.hasIncompleteKeys() -> lazy;
-            case Map<?, ?> map -> new LinkedHashMap<>(LazyMap.transform(map, item -> toOutput(item, isVariable)));
+            case LazyMap lazy when keepsUndefinedParts -> LazyMap.transform(lazy, convertPart);
+            case Map<?, ?> map -> new LinkedHashMap<>(LazyMap.transform(map, convertPart));
             case Range _, Callable _, Attributes _, JinjaValue.TimeDelta _, ControllerAccess _ ->
                 throw unsupported("printing " + typeName(value));
             default -> value;
@@ -257,6 +279,9 @@ public final class Values {
                     && first.keySet().stream()
                             .allMatch(key -> areEqual(LazyMap.lookUp(first, key), LazyMap.lookUp(second, key)));
         }
+        if (left instanceof String first && right instanceof String second && !first.isEmpty() && !second.isEmpty()) {
+            return OwnWording.requireMatch(second, OwnWording.requireMatch(first, first.equals(second)));
+        }
         return left.equals(right);
     }
 
@@ -277,6 +302,9 @@ public final class Values {
         if (left instanceof JinjaValue.DateTime(var first) && right instanceof JinjaValue.DateTime(var second)) {
             return first.compareTo(second);
         }
+        if (left instanceof JinjaValue.TimeDelta(var first) && right instanceof JinjaValue.TimeDelta(var second)) {
+            return first.compareTo(second);
+        }
         if (left instanceof Duration first && right instanceof Duration second) {
             return first.compareTo(second);
         }
@@ -293,7 +321,10 @@ public final class Values {
         if (left instanceof Secret || right instanceof Secret) {
             throw SecretValues.createMisuseError();
         }
-        throw invalid("cannot compare " + typeName(requireDefined(left)) + " with " + typeName(requireDefined(right)));
+        throw createOperandError(
+                "cannot compare " + typeName(requireDefined(left)) + " with " + typeName(requireDefined(right)),
+                left,
+                right);
     }
 
     static BigDecimal toDecimal(Object number) {

@@ -43,7 +43,7 @@ public final class AuthorizedKeyModule extends StepModule<AuthorizedKeyStep.Para
     public ModuleReference reference() {
         return ModuleReference.EMPTY
                 .limits("key validate_certs", "a URL is refused. Read it with `uri` first")
-                .warnsIf(
+                .refusesIf(
                         AuthorizedKeyModule::wouldReplaceLink,
                         "follow",
                         SharedNotes.DIFFERENT_FOLLOW,

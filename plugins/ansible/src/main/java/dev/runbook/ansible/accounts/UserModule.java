@@ -1,7 +1,6 @@
 package dev.runbook.ansible.accounts;
 
 import dev.runbook.ansible.support.StepModule;
-import dev.runbook.ansible.support.Tasks;
 import dev.runbook.api.module.ModuleArguments;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
@@ -84,11 +83,10 @@ public final class UserModule extends StepModule<UserStep.Parameters> {
                 .returns("uid group comment home shell", ModuleReference.ON_DEMAND)
                 .lacks("append create_home force groups move_home password remove system", "only repeats an argument")
                 .lacks("ssh_fingerprint ssh_key_file ssh_public_key", "no key is generated")
-                .warnsIf(
-                        Tasks.reads("stdout", "stderr"),
+                .differsHarmlessly(
                         "stdout stderr",
-                        "is undefined, because the output is not recorded",
-                        "use the fields `changed` and `failed`")
-                .lacks("stdout stderr", "is undefined, because the output of useradd is not recorded");
+                        "is undefined, because the output of useradd is not recorded",
+                        "Ansible has these fields only if useradd has printed a warning")
+                .lacks("stdout stderr", "the output of useradd is not recorded");
     }
 }

@@ -61,8 +61,10 @@ public final class CommandModule extends ProgramModule {
 
     @Override
     public ModuleReference reference() {
-        return Program.REFERENCE.warnsIf(
-                Tasks.has("strip_empty_ends", "(?i)false|no").and(ModuleContext::handlesFailure),
+        return Program.REFERENCE.refusesIf(
+                Tasks.has("strip_empty_ends", "(?i)false|no")
+                        .and(ModuleContext::handlesFailure)
+                        .and(Tasks.reads("rc")),
                 "strip_empty_ends",
                 "with `false`, a shell starts the command, so `rc` is 127 for a missing binary and above 128 "
                         + "after a signal",

@@ -73,6 +73,8 @@ record Program(CommandArguments arguments, ModuleContext context) {
     private static final List<String> MARK_ENDS =
             List.of("sh", "-c", "(exec \"$@\"); status=$?; printf .; printf . >&2; exit $status", "sh");
 
+    private static final List<String> MERGE_OUTPUTS = List.of("sh", "-c", "exec \"$@\" 2>&1", "sh");
+
     private static final Pattern VARIABLE = Pattern.compile("\\$(\\w+)|\\$\\{(\\w+)}|^~(?=/|$)|[^$]+|\\$");
 
     private static final Pattern EXPANDABLE_WORD = Pattern.compile("(?s)~(/.*)?|.*\\$\\{?[A-Za-z_].*");
@@ -92,6 +94,7 @@ record Program(CommandArguments arguments, ModuleContext context) {
         var host = context.host();
         boolean isDetached = context.keywords().isDetached();
         var argv = wrap(arguments.expandsVariables() ? expandVariables(arguments.argv()) : arguments.argv());
+        boolean hasTerminal = hasTerminal();
         boolean isPrivate = context.isPrivate();
         var environment = new HashMap<>(context.keywords().environment());
         argv = host.asTaskUser(isPrivate ? moveToEnvironment(argv, environment, context) : argv);
@@ -112,7 +115,9 @@ record Program(CommandArguments arguments, ModuleContext context) {
         var call = new ModuleCall.Command(
                 action,
                 ModuleCall.Purpose.PROGRAM,
-                isDetached ? output -> Map.of("started", output.code() == 0, "finished", false) : this::describeRun);
+                isDetached
+                        ? output -> Map.of("started", output.code() == 0, "finished", false)
+                        : output -> describeRun(output, hasTerminal));
         if (creates.isEmpty() && removes.isEmpty()) {
             return call;
         }
@@ -159,8 +164,8 @@ record Program(CommandArguments arguments, ModuleContext context) {
                             Long.toString(
                                     context.keywords().async().orElseThrow().toSeconds())),
                     argv);
-        } else if (arguments.keepsEmptyEnds()) {
-            argv = prepend(MARK_ENDS, argv);
+        } else if (keepsEmptyEnds()) {
+            argv = prepend(MARK_ENDS, hasTerminal() ? prepend(MERGE_OUTPUTS, argv) : argv);
         }
         return arguments.input().isPresent()
                 ? prepend(
@@ -168,9 +173,26 @@ record Program(CommandArguments arguments, ModuleContext context) {
                 : argv;
     }
 
-    private Map<String, Object> describeRun(CommandResult output) {
-        var fields = describe(
-                arguments.keepsEmptyEnds() ? output.mapOutput(text -> text.replaceFirst("\\.\\z", "")) : output);
+    /** Ansible passes on the output of {@code raw} and {@code script} unchanged, which matters only to a result. */
+    private boolean returnsRawOutput() {
+        return context.moduleName().matches("raw|script") && context.keywords().registersResult();
+    }
+
+    private boolean keepsEmptyEnds() {
+        return arguments.keepsEmptyEnds() || returnsRawOutput();
+    }
+
+    /** Over SSH, Ansible gives such a command a terminal, which merges the outputs and adds carriage returns. */
+    private boolean hasTerminal() {
+        return returnsRawOutput() && !context.host().isLocal();
+    }
+
+    private Map<String, Object> describeRun(CommandResult output, boolean hasTerminal) {
+        var complete = keepsEmptyEnds() ? output.mapOutput(text -> text.replaceFirst("\\.\\z", "")) : output;
+        var fields = describe(complete);
+        if (hasTerminal) {
+            fields.put("stdout", complete.stdout().replace("\n", "\r\n"));
+        }
         if (arguments.ignoresExecutable()) {
             fields.put(
                     "warnings",

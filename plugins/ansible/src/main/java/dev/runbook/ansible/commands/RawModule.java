@@ -1,6 +1,6 @@
 package dev.runbook.ansible.commands;
 
-import dev.runbook.ansible.support.Tasks;
+import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
 import dev.runbook.api.module.ModuleTrait;
@@ -21,11 +21,7 @@ public final class RawModule extends ProgramModule {
     @Override
     public ModuleReference reference() {
         return ModuleReference.EMPTY
-                .warnsIf(
-                        Tasks.reads("stdout", "stderr"),
-                        "stdout stderr",
-                        "the command has no terminal, so its two outputs stay apart, and have no carriage returns or trailing line breaks",
-                        "trim the output, or use `stdout_lines`")
+                .differsHarmlessly("stderr", SharedNotes.DIFFERENT_STDERR, "that line does not come from the command")
                 .returns("rc stdout stdout_lines stderr stderr_lines", ModuleReference.ALWAYS);
     }
 }

@@ -2,7 +2,7 @@ package dev.runbook.ansible.commands;
 
 import dev.runbook.ansible.support.ArgumentRules;
 import dev.runbook.ansible.support.Script;
-import dev.runbook.ansible.support.Tasks;
+import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.module.InvalidArgumentException;
 import dev.runbook.api.module.ModuleContext;
@@ -71,11 +71,7 @@ public final class ScriptModule extends ProgramModule {
                         "decrypt",
                         "a file that Ansible Vault has encrypted is refused. Put the content into an encrypted variable")
                 .limits("cmd", "the script must be text")
-                .warnsIf(
-                        Tasks.reads("stdout", "stderr"),
-                        "stdout stderr",
-                        "the script has no terminal, so its two outputs stay apart, and have no carriage returns or trailing line breaks",
-                        "trim the output, or use `stdout_lines`")
+                .differsHarmlessly("stderr", SharedNotes.DIFFERENT_STDERR, "that line does not come from the command")
                 .returns("rc stdout stdout_lines stderr stderr_lines", ModuleReference.ALWAYS);
     }
 }

@@ -118,7 +118,7 @@ public final class WaitForModule extends AbstractModule<WaitForModule.Wait> {
     public ModuleReference reference() {
         return ModuleReference.EMPTY
                 .differsHarmlessly("port", "the host needs bash, or ss for `drained`", SharedNotes.FAILS_INSTEAD)
-                .warnsIf(
+                .refusesIf(
                         Tasks.hasPythonSyntax("search_regex"),
                         "search_regex",
                         "the host's grep matches with PCRE, and a match in a file cannot span a NUL byte. A port gets two"

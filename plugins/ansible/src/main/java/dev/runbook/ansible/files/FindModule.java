@@ -180,13 +180,13 @@ public final class FindModule extends AbstractModule<FindModule.Search> {
                         "follow",
                         "find(1) would report the targets of links, but Ansible reports the links. Add the linked "
                                 + "directories to `paths`")
-                .warnsIf(
+                .refusesIf(
                         Tasks.hasPythonSyntax("contains").or(Tasks.has("encoding", "(?i)(?!utf-?8$).*")),
                         "contains encoding",
                         "the host's grep matches the content with PCRE. A file that cannot be decoded does not end the "
                                 + "search, and is reported only if `encoding` is set",
                         "write the expression in the syntax that both share, and search files in UTF-8")
-                .warnsIf(
+                .refusesIf(
                         Tasks.has("limit", ".*").and(Tasks.reads("examined")),
                         "limit",
                         "`examined` counts all paths",

@@ -46,7 +46,7 @@ public final class IniFileModule extends AbstractModule<FileArguments<IniFileSte
                         "section_has_values",
                         "the edit identifies a section only by its name, so it cannot choose among sections with the same"
                                 + " name. Use `blockinfile` or `template`")
-                .warnsIf(
+                .refusesIf(
                         Tasks.enables("follow")
                                 .negate()
                                 .and(context -> Tasks.testPath(context, "readlink -- \"$1\"", "path", "dest")),

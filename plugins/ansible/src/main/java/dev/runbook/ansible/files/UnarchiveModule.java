@@ -65,10 +65,10 @@ public final class UnarchiveModule extends AbstractModule<FileArguments<Unarchiv
     public ModuleReference reference() {
         return FileArguments.REFERENCE
                 .limits("decrypt", SharedNotes.DIFFERENT_DECRYPT)
-                .warnsIf(
-                        Tasks.enables("keep_newer"),
+                .refusesIf(
+                        Tasks.enables("keep_newer").and(Tasks::usesChange),
                         "keep_newer",
-                        "a file that is kept counts as a change only if it gets another owner or mode",
+                        "a file that is kept counts as a change only if it gets another owner or mode, so no handler or task can depend on that",
                         "set `changed_when: true` if a handler must run in any case")
                 .differsHarmlessly("io_buffer_size", "has no effect", SharedNotes.NOT_ON_HOST)
                 .returns("dest", ModuleReference.ALWAYS)

@@ -14,6 +14,7 @@ import dev.runbook.api.module.ModuleTrait;
 import dev.runbook.api.module.StepReport;
 import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.engine.jinja.JinjaException;
+import dev.runbook.engine.jinja.LazyMap;
 import dev.runbook.engine.jinja.Values;
 import dev.runbook.system.GetUrlStep;
 import dev.runbook.system.UriStep;
@@ -93,7 +94,15 @@ public final class UriModule extends AbstractModule<UriStep.Parameters> {
                 ? List.of()
                 : List.of("--connect-timeout", seconds, "--speed-limit", "1", "--speed-time", seconds);
         var action = UriStep.createRequest(parameters, timeout, limits);
-        return new ModuleCall.Command(action, ModuleCall.Purpose.REQUEST, UriModule::describeResponse)
+        boolean returnsContent = Tasks.enables("return_content").test(context);
+        return new ModuleCall.Command(action, ModuleCall.Purpose.REQUEST, response -> {
+                    var fields = describeResponse(response);
+                    if (!returnsContent) {
+                        fields.remove("content");
+                        fields.put(LazyMap.UNAVAILABLE_KEYS, List.of("*", "!content"));
+                    }
+                    return fields;
+                })
                 .returningOnly("status", "content");
     }
 
@@ -147,12 +156,8 @@ public final class UriModule extends AbstractModule<UriStep.Parameters> {
                         "body_format",
                         "only `json` and `raw` are accepted, because a secret is inserted into the body after the form "
                                 + "would have been encoded. Encode the body with a filter, and set Content-Type in `headers`")
-                .warnsIf(
-                        Tasks.enables("return_content").negate().and(Tasks.reads("content")),
-                        "return_content",
-                        "the content is always returned",
-                        "set `return_content: true`")
-                .returns("status content json", ModuleReference.ALWAYS)
+                .returns("status json", ModuleReference.ALWAYS)
+                .returns("content", "with `return_content`")
                 .lacks("msg", SharedNotes.MISSING_MSG)
                 .lacks("cookies cookies_string redirected url", "the headers of a response are not recorded")
                 .lacks("path", "use `dest`")

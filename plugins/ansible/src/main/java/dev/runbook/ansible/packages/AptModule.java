@@ -29,11 +29,11 @@ public final class AptModule extends PackageModule {
                         "upgrade autoremove",
                         "a task without `name` cannot be rolled back, because repositories drop superseded versions",
                         "Ansible has no rollback, and \"Way back\" in the plan names the task")
-                .warnsIf(
+                .refusesIf(
                         AptModule::wouldUseAptitude,
                         "upgrade",
                         "apt-get selects the packages, where Ansible would use the installed aptitude",
-                        "check the packages in the plan, and set `force_apt_get: true`")
+                        "set `force_apt_get: true`")
                 .limits(
                         "name",
                         "a name cannot contain wildcards, and `NAME>=VERSION` needs `state: present`. A version with `*` "
@@ -64,8 +64,9 @@ public final class AptModule extends PackageModule {
                         "auto_install_module_deps force_apt_get",
                         "has no effect, because only apt-get is used",
                         "hosts need no Python, and the difference of `upgrade` covers aptitude")
-                .warnsIf(
-                        Tasks.has("policy_rc_d", "0|104"),
+                .refusesIf(
+                        Tasks.has("policy_rc_d", "0|104")
+                                .and(context -> Tasks.testHost(context, "command -v \"$1\"", "policy-rc.d")),
                         "policy_rc_d",
                         "a value that allows starts does not override the host's /usr/sbin/policy-rc.d",
                         "start the services with `service` tasks")
@@ -86,6 +87,6 @@ public final class AptModule extends PackageModule {
                 .lacks(
                         "cache_updated cache_update_time",
                         "the step does not record it. For a task without packages, use `changed`")
-                .lacks("stdout stderr", "is undefined, because the output of apt is not recorded");
+                .lacks("stdout stderr", "the output of apt is not recorded");
     }
 }

@@ -28,7 +28,8 @@ public final class DnfModule extends PackageModule {
                 .refusesIf(
                         Tasks.enables("autoremove"),
                         "autoremove",
-                        "the step for dnf changes only the packages that it names and their dependencies")
+                        "the step for dnf changes only the packages that it names and their dependencies",
+                        "remove the argument, or do this work with a command")
                 .limits("name", "groups, URLs and `*` are refused, because the plan looks up each name as one package")
                 .differsHarmlessly("lock_timeout use_backend", "has no effect", SharedNotes.FAILS_INSTEAD);
     }

@@ -36,9 +36,13 @@ public final class PackageFactsModule extends AbstractModule<PackageFactsModule.
     @Override
     public ModuleReference reference() {
         return ModuleReference.EMPTY
-                .warnsIf(
+                .refusesIf(
                         Tasks.has("manager", "(?!\\[?(auto|apt|rpm|dnf5?|yum)]?$).*")
-                                .or(Tasks.has("strategy", "all")),
+                                .or(Tasks.has("strategy", "all")
+                                        .and(context -> Tasks.testHost(
+                                                context,
+                                                "command -v dpkg >/dev/null && rpm \"$1\" | head -n 1",
+                                                "-qa"))),
                         "manager strategy",
                         "has no effect. dpkg is queried if it has a database, and otherwise rpm",
                         "query other package managers with `command`")

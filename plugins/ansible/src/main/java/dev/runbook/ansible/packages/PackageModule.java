@@ -42,26 +42,21 @@ public class PackageModule extends StepModule<PackageStep.Parameters> {
                     "state",
                     "a restart counts even under a false condition in the script of an RPM, or of a package that calls systemctl by its path",
                     "the plan lists the running services of the package, and the result names each restart")
-            .warnsIf(
+            .refusesIf(
                     PackageModule::hasEnvironment,
                     "environment",
                     "the package manager does not get these variables",
-                    "configure a proxy in /etc/apt/apt.conf.d or /etc/dnf/dnf.conf")
-            .warnsIf(
-                    Tasks.reads("stdout", "stderr"),
+                    "remove the variables from this task. Configure a proxy in /etc/apt/apt.conf.d or /etc/dnf/dnf.conf")
+            .limits(
                     "stdout stderr",
-                    "is undefined, because the output is not recorded",
-                    "use the fields `changed` and `failed`");
+                    "the output of the package manager is not recorded, so only `debug` with `var` can name it");
 
     private static final PackageTaskStep STEP = new PackageTaskStep();
 
     private static final StepReport REPORT = new StepReport() {
         @Override
-        public Optional<String> explainMissingField(String name) {
-            return name.matches("rc|std(out|err)(_lines)?")
-                    ? Optional.of(
-                            "the output of the package manager is not available. Use the fields `changed` and `failed`")
-                    : Optional.empty();
+        public List<String> listUnavailableFields() {
+            return List.of("stdout", "stdout_lines", "stderr", "stderr_lines");
         }
     };
 
@@ -172,14 +167,22 @@ public class PackageModule extends StepModule<PackageStep.Parameters> {
         return !Collections.disjoint(argumentNames, List.of("purge", "upgrade", "autoremove", ModuleSyntax.FREE_FORM));
     }
 
-    /** The step sets the variables that keep a package from asking questions by itself. */
+    /**
+     * The step sets the variables that keep a package from asking questions by itself. A package manager that has a proxy in
+     * its own settings ignores that of the environment.
+     */
     private static boolean hasEnvironment(ModuleContext context) {
-        return context.keywords().environment().entrySet().stream()
-                .anyMatch(
-                        variable -> !variable.getValue().toString().isEmpty()
-                                && variable.getKey()
-                                        .matches(
-                                                "(?i)(?!no_)\\w+_proxy|(APT|DPKG|DNF|UCF|SSL)_\\w+|RUNLEVEL|ACCEPT_EULA|TMPDIR"));
+        var names = context.keywords().environment().entrySet().stream()
+                .filter(variable -> !variable.getValue().toString().isEmpty())
+                .map(Map.Entry::getKey)
+                .toList();
+        return names.stream()
+                        .anyMatch(name -> name.matches("(?i)(APT|DPKG|DNF|UCF|SSL)_\\w+|RUNLEVEL|ACCEPT_EULA|TMPDIR"))
+                || (names.stream().anyMatch(name -> name.matches("(?i)(?!no_)\\w+_proxy"))
+                        && !Tasks.testHost(
+                                context,
+                                "{ apt-config dump; cat /etc/dnf/dnf.conf; } 2>/dev/null | grep -Ei \"$1\"",
+                                "^(Acquire::https?::)?proxy[ =]"));
     }
 
     @Override

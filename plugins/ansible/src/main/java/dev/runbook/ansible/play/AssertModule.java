@@ -34,6 +34,7 @@ public final class AssertModule extends AbstractModule<AssertModule.Arguments> {
         if (!written.names().contains("that")) {
             throw new InvalidArgumentException("missing required arguments: that");
         }
+        Messages.requireKnownArguments(context, "that|msg|fail_msg|success_msg|quiet");
         var condition = written.findFalseCondition("that");
         if (condition.isPresent()) {
             return new Arguments(condition, written.evaluate("fail_msg").or(() -> written.evaluate("msg")));

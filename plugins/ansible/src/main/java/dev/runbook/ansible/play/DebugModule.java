@@ -5,6 +5,8 @@ import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleSyntax;
 import dev.runbook.api.module.ModuleTrait;
+import dev.runbook.engine.jinja.JinjaException;
+import dev.runbook.engine.jinja.LazyMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +28,7 @@ public final class DebugModule extends AbstractModule<DebugModule.Arguments> {
 
     @Override
     public Arguments read(ModuleContext context) {
+        Messages.requireKnownArguments(context, "msg|var|verbosity");
         var written = context.writtenArguments();
         boolean isSkipped = !written.evaluate("verbosity").orElse(0L).toString().equals("0");
         if (isSkipped || context.keywords().hasNoLog()) {
@@ -39,9 +42,19 @@ public final class DebugModule extends AbstractModule<DebugModule.Arguments> {
         if (!written.isLiteral("var") && !variable.toString().matches("\\w+(\\.\\w+|\\[\\d+])*")) {
             throw context.unsupported("a computed expression in `var`", "use `msg`");
         }
-        return new Arguments(
-                Optional.of(context.evaluate("(" + variable + ") | default('VARIABLE IS NOT DEFINED!')", Map.of())),
-                false);
+        try {
+            return new Arguments(
+                    Optional.of(context.evaluate("(" + variable + ") | default('VARIABLE IS NOT DEFINED!')", Map.of())),
+                    false);
+        } catch (JinjaException e) {
+            // Playbooks often end by printing the output of a package manager, on which nothing depends.
+            if (e.kind() == JinjaException.Kind.UNSUPPORTED
+                    && !context.keywords().registersResult()
+                    && variable.toString().matches("\\w+\\.std(out|err)(_lines)?")) {
+                return new Arguments(Optional.of(e.reason()), false);
+            }
+            throw e;
+        }
     }
 
     @Override
@@ -50,6 +63,8 @@ public final class DebugModule extends AbstractModule<DebugModule.Arguments> {
             return new ModuleCall.Skipped(Map.of("skipped", true, "skipped_reason", "Verbosity threshold not met."));
         }
         var message = arguments.message().orElse(null);
-        return message == null ? new ModuleCall.Passed() : new ModuleCall.Message(Messages.format(message), message);
+        return message == null
+                ? new ModuleCall.Passed(Map.of(LazyMap.UNAVAILABLE_KEYS, List.of("*", "msg")))
+                : new ModuleCall.Message(Messages.format(message), message);
     }
 }

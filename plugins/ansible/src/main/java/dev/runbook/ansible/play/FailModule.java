@@ -15,6 +15,7 @@ public final class FailModule extends AbstractModule<FailModule.Arguments> {
 
     @Override
     public Arguments read(ModuleContext context) {
+        Messages.requireKnownArguments(context, "msg");
         return new Arguments(
                 Messages.format(context.writtenArguments().evaluate("msg").orElse("Failed as requested from task")));
     }

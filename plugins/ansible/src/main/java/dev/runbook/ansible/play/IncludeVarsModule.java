@@ -97,7 +97,7 @@ public final class IncludeVarsModule extends AbstractModule<IncludeVarsModule.Ar
                         selected.stream().map(Path::toString).toList(),
                         LazyMap.UNAVAILABLE_KEYS,
                         List.of("ansible_facts")),
-                /* isFromFile= */ true);
+                ModuleCall.Variables.Origin.FILE);
     }
 
     private static ModuleCall.Failure fail(String message) {

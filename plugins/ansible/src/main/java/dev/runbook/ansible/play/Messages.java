@@ -1,5 +1,8 @@
 package dev.runbook.ansible.play;
 
+import dev.runbook.api.module.InvalidArgumentException;
+import dev.runbook.api.module.ModuleContext;
+import dev.runbook.api.module.ModuleSyntax;
 import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.jinja.JinjaValue;
 import dev.runbook.engine.jinja.LazyMap;
@@ -20,6 +23,18 @@ final class Messages {
             Pattern.compile("(?<!\\S)" + KEY + "( \\[[^\\]]*]|(\\n *- .*)+)(\\n *)?"));
 
     private Messages() {}
+
+    /** Rejects the arguments of a module that evaluates only those which it needs. */
+    static void requireKnownArguments(ModuleContext context, String names) {
+        for (var name : context.writtenArguments().names()) {
+            if (!name.matches(names)) {
+                throw new InvalidArgumentException(
+                        name.equals(ModuleSyntax.FREE_FORM)
+                                ? context.moduleName() + " takes only arguments of the form NAME=VALUE"
+                                : context.moduleName() + " has no argument " + name);
+            }
+        }
+    }
 
     /** Returns the text of a value, with names in place of its secrets. */
     static String format(Object message) {

@@ -11,10 +11,11 @@ import dev.runbook.api.module.ModuleTrait;
 import dev.runbook.engine.jinja.Values;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /** The module {@code set_fact}. */
 public final class SetFactModule extends AbstractModule<SetFactModule.Arguments> {
-    public record Arguments(Map<String, Object> variables) {}
+    public record Arguments(Map<String, Object> variables, boolean isCacheable) {}
 
     public SetFactModule() {
         super("set_fact", ModuleTrait.NEEDS_NO_HOST, ModuleTrait.SETS_NAMED_VARIABLES);
@@ -33,8 +34,11 @@ public final class SetFactModule extends AbstractModule<SetFactModule.Arguments>
             var name = toVariableName(written.evaluateName(key));
             written.evaluate(key).ifPresent(value -> variables.put(name, value));
         }
-        variables.remove("cacheable");
-        return new Arguments(variables);
+        return new Arguments(
+                variables,
+                Optional.ofNullable(variables.remove("cacheable"))
+                        .flatMap(ModuleArguments::parseBoolean)
+                        .orElse(false));
     }
 
     private static String toVariableName(Object key) {
@@ -49,18 +53,16 @@ public final class SetFactModule extends AbstractModule<SetFactModule.Arguments>
     @Override
     public ModuleCall call(Arguments arguments, ModuleContext context) {
         return new ModuleCall.Variables(
-                arguments.variables(), Map.of("ansible_facts", arguments.variables()), /* isFromFile= */ false);
+                arguments.variables(),
+                Map.of("ansible_facts", arguments.variables()),
+                arguments.isCacheable() ? ModuleCall.Variables.Origin.FACT : ModuleCall.Variables.Origin.TASK);
     }
 
     @Override
     public ModuleReference reference() {
-        return ModuleReference.EMPTY.warnsIf(
-                context -> context.writtenArguments()
-                        .findSource("cacheable")
-                        .filter(text -> ModuleArguments.parseBoolean(text).orElse(true))
-                        .isPresent(),
+        return ModuleReference.EMPTY.differsHarmlessly(
                 "cacheable",
-                "has no effect. The variable is not kept between runs, and is not in `ansible_facts`",
-                "read the variable by its name, and store in a file what later runs need");
+                "the fact is not kept between runs",
+                "Ansible keeps it only with `fact_caching`, and a task that reads a missing variable fails");
     }
 }

@@ -14,6 +14,8 @@ public final class SharedNotes {
     public static final String DIFFERENT_FOLLOW = "a symbolic link is always followed";
     public static final String DIFFERENT_FOLLOW_OF_COPY =
             "is refused if another user may control the link, or if `dest` is a directory that contains links";
+    public static final String DIFFERENT_STDERR =
+            "over SSH, it lacks the line with which ssh reports the end of the connection";
     public static final String DIFFERENT_UNSAFE_WRITES = "has no effect, because a file is never written in place";
     public static final String MISSING_MSG =
             "is defined only after a failure, because the status line and the headers are not recorded";

@@ -36,6 +36,12 @@ public final class Tasks {
         return context -> Stream.of(fields).anyMatch(context::usesResultField);
     }
 
+    /** Returns whether a handler or a later task may depend on the change that the module reports. */
+    public static boolean usesChange(ModuleContext context) {
+        return !context.keywords().hasKeyword("changed_when")
+                && (context.keywords().hasKeyword("notify") || context.usesResultField("changed"));
+    }
+
     /** Tests whether a regular expression in an argument has syntax that only Python reads as intended. */
     public static Predicate<ModuleContext> hasPythonSyntax(String name) {
         return has(name, ".*(" + PYTHON_SYNTAX.pattern() + ").*");

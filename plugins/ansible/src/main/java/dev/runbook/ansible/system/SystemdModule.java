@@ -35,10 +35,10 @@ public final class SystemdModule extends ServiceModule {
                         "scope",
                         "a user's service manager may end with the user's session, so a later rollback could not reach "
                                 + "it. Run systemctl with `command`")
-                .warnsIf(
-                        Tasks.enables("daemon_reexec"),
+                .refusesIf(
+                        Tasks.enables("daemon_reexec").and(Tasks::usesChange),
                         "daemon_reexec",
-                        "counts as a change, although it does not in Ansible",
+                        "counts as a change, although it does not in Ansible, so no handler or task can depend on that",
                         "set `changed_when: false` if nothing else in the task can change")
                 .returns("name state enabled", ModuleReference.ALWAYS)
                 .returns("status", ModuleReference.ON_DEMAND);

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
  * What the tasks of one play share. Reading a role adds to the variables, the roles and the handlers.
  *
  * @param directory the directory of the playbook
+ * @param fileVariables the {@code vars_files} that depend on no host, which static imports can use
  * @param roles the roles whose variables the whole play sees
  * @param privateRoles the listed and imported roles that keep their variables to themselves
  */
@@ -19,6 +20,7 @@ public record Play(
         Mapping keys,
         Path directory,
         Map<String, Object> variables,
+        Map<String, Object> fileVariables,
         List<Role> roles,
         List<Role> privateRoles,
         List<Task> roleHandlers,
@@ -28,6 +30,7 @@ public record Play(
         this(
                 keys,
                 directory,
+                new HashMap<>(),
                 new HashMap<>(),
                 new ArrayList<>(),
                 new ArrayList<>(),

@@ -13,9 +13,13 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Collects the errors and warnings of a playbook until the engine takes them. */
 public final class ProblemLog {
+    private static final Pattern SEARCH_IN_MESSAGE = Pattern.compile(
+            "\\bin +\\(?[\\w.]+(\\.msg\\b|\\[.msg.])|(\\.msg|\\[.msg.])(\\.|[^(]* (==|!=|is (not )?(search|match|regex)))");
+
     private final ForecastLimits limits;
     private final Set<Problem> problems = new LinkedHashSet<>();
     private final Set<List<Object>> reported = new HashSet<>();
@@ -112,6 +116,20 @@ public final class ProblemLog {
             if (!reason.isEmpty()
                     && !String.valueOf(entry.value().toJavaValue()).matches("0|false|never|(.*\\.|mitogen_)?linear")) {
                 warnOfDifference(entry.key().position(), "`" + entry.name() + "` has no effect, because " + reason, "");
+            }
+        }
+    }
+
+    /** Warns of the conditions that search the message of a failure, because only the run can tell whether that works. */
+    public void warnAboutTestsOfMessages(Task task) {
+        for (var keyword : List.of("when", "changed_when", "failed_when", "until")) {
+            if (task.find(keyword).stream()
+                    .flatMap(YamlValue::streamScalars)
+                    .anyMatch(text -> SEARCH_IN_MESSAGE.matcher(text.text()).find())) {
+                warnOfDifference(
+                        task.own().position(),
+                        "the condition tests `msg`. If a failure has other words than in Ansible and lacks the text, the run fails here",
+                        "test `failed`, `rc`, `stderr` or `status` instead");
             }
         }
     }

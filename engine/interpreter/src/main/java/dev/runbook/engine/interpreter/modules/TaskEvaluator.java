@@ -19,6 +19,7 @@ import dev.runbook.engine.interpreter.variables.TaskScope;
 import dev.runbook.engine.interpreter.variables.TaskUser;
 import dev.runbook.engine.interpreter.variables.VariableSources;
 import dev.runbook.engine.jinja.JinjaException;
+import dev.runbook.engine.jinja.OwnWording;
 import dev.runbook.engine.language.PlayControl;
 import dev.runbook.engine.language.RunbookPlay;
 import dev.runbook.engine.language.TaskSyntax;
@@ -58,6 +59,8 @@ public record TaskEvaluator(VariableSources sources, TaskScope scope, boolean is
     private Evaluation addKeywords(ModuleCall call, Set<String> flags) {
         var task = scope.task();
         var keywords = scope.keywords();
+        // The keyword has no other use that would report an invalid value.
+        var _ = scope.findFlag("diff");
         var checkMode = keywords.checkMode();
         var factOwner = keywords.findFactOwner();
         if (factOwner.isEmpty() && scope.findFlag("delegate_facts").orElse(false)) {
@@ -109,7 +112,7 @@ public record TaskEvaluator(VariableSources sources, TaskScope scope, boolean is
             if (!context.handlesFailure()) {
                 throw e;
             }
-            return new ModuleCall.Failure(String.valueOf(e.getMessage()));
+            return new ModuleCall.Failure(OwnWording.mark(String.valueOf(e.getMessage())));
         }
     }
 
@@ -121,8 +124,7 @@ public record TaskEvaluator(VariableSources sources, TaskScope scope, boolean is
             var summary = "`" + String.join("`, `", difference.names()) + "` of " + context.moduleName() + ": "
                     + difference.text();
             if (difference.handling() == ModuleReference.Difference.Handling.REFUSES) {
-                throw Refusals.create(
-                        "ansible-construct", summary, "remove the argument, or do this work with a command");
+                throw Refusals.create("ansible-construct", summary, difference.note());
             }
             sources.stages()
                     .problems()

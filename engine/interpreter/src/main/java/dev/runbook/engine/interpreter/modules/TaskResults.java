@@ -8,7 +8,10 @@ import dev.runbook.engine.interpreter.stage.StepResult;
 import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.jinja.JinjaValue;
 import dev.runbook.engine.jinja.LazyMap;
+import dev.runbook.engine.jinja.OwnWording;
+import dev.runbook.engine.jinja.Values;
 import dev.runbook.engine.language.expression.MissingValueException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,22 +24,24 @@ import java.util.regex.Pattern;
 
 /** Builds the values that {@code register} stores, with the fields of Ansible's TaskExecutor. */
 public final class TaskResults {
-    public static final Map<Object, Object> SKIPPED =
-            new TreeMap<>(Map.of("changed", false, "skipped", true, "skip_reason", "Conditional result was False"));
+    /** What Ansible has in the field {@code exception} unless tracebacks are enabled. */
+    public static final String NO_TRACEBACK = "(traceback unavailable)";
+
+    /** The fields that Ansible adds to the failure of a module whose path exists. */
+    private static final List<String> PATH_FIELDS =
+            List.of("path", "state", "uid", "gid", "owner", "group", "mode", "size");
 
     private static final List<String> OUTPUT_FIELDS = List.of("rc", "stdout", "stdout_lines", "stderr", "stderr_lines");
 
     /** The fields that the keywords and the outcome of a task can give to any result. */
-    private static final Pattern COMMON_FIELD =
-            Pattern.compile("(changed|failed)(_when_result)?|skipped|skip_reason|msg|attempts");
+    private static final Pattern COMMON_FIELD = Pattern.compile(
+            "(changed|failed)(_when_result)?|skipped|skip_reason|false_condition|msg|attempts|(failed_when_suppressed_)?exception");
 
     private TaskResults() {}
 
     /** Returns the hint for a field that the result cannot have, however the task ends. */
     private static Optional<String> explainMissingField(ModuleCall call, String field) {
-        if (call instanceof ModuleCall.Step step) {
-            return step.report().explainMissingField(field);
-        }
+
         if (isProgram(call)
                 && !OUTPUT_FIELDS.contains(field)
                 && !field.matches("cmd|warnings|started|finished")
@@ -75,7 +80,17 @@ public final class TaskResults {
     }
 
     public static boolean isSet(Map<Object, Object> result, String flag) {
-        return Boolean.TRUE.equals(result.get(flag));
+        return Boolean.TRUE.equals(isKnown(result) ? result.get(flag) : LazyMap.lookUp(result, flag));
+    }
+
+    /** Returns the result of an item that a condition has skipped, given that condition as it is written. */
+    public static Map<Object, Object> createSkipped(Optional<Object> falseCondition) {
+        var result = new LinkedHashMap<Object, Object>();
+        result.put("changed", false);
+        result.put("skipped", true);
+        result.put("skip_reason", "Conditional result was False");
+        falseCondition.ifPresent(condition -> result.put("false_condition", condition));
+        return result;
     }
 
     public static Map<Object, Object> create(Map<String, Object> fields) {
@@ -90,6 +105,7 @@ public final class TaskResults {
     public static Map<Object, Object> createFailure(Map<String, Object> fields) {
         var result = create(fields);
         result.put("failed", true);
+        result.put("exception", NO_TRACEBACK);
         return result;
     }
 
@@ -106,15 +122,19 @@ public final class TaskResults {
      */
     public static Map<Object, Object> ofStep(ModuleCall call, StepResult step) {
         if (step.status() == StepResult.Status.SKIPPED) {
-            return new LinkedHashMap<>(SKIPPED);
+            return createSkipped(Optional.empty());
         }
         var fields = new HashMap<>(step.outputs());
         boolean hasFailed = step.status() == StepResult.Status.FAILED;
         if (hasFailed) {
-            fields.put("msg", step.message());
+            fields.put("msg", OwnWording.mark(step.message()));
         }
         if (call instanceof ModuleCall.Command command) {
             addCommandFields(command, step, fields);
+            if (hasFailed && step.command().isEmpty()) {
+                // The result of a step does not say whether it has run out of time.
+                fields.put(LazyMap.UNAVAILABLE_KEYS, List.of("timedout"));
+            }
         } else if (call instanceof ModuleCall.Step planned && planned.isPrediction() && !hasFailed) {
             fields.put(LazyMap.UNAVAILABLE_KEYS, List.of("*", "msg"));
         } else {
@@ -127,8 +147,22 @@ public final class TaskResults {
                             result.putAll(new TreeMap<>(planned.report().describeCommand(output))));
             planned.report()
                     .addFields(new StepReport.Ending(hasFailed, step.command().isPresent(), step.outputs()), result);
+            var unavailable = new ArrayList<Object>(planned.report().listUnavailableFields());
+            if (hasFailed && planned.destination().isPresent()) {
+                unavailable.addAll(PATH_FIELDS);
+            }
+            addUnavailableFields(result, unavailable);
         }
         return result;
+    }
+
+    /** Refuses further fields, unless the result has them. */
+    public static void addUnavailableFields(Map<Object, Object> result, List<?> names) {
+        if (!names.isEmpty()) {
+            var all = Values.toList(result.getOrDefault(LazyMap.UNAVAILABLE_KEYS, List.of()));
+            all.addAll(names);
+            result.put(LazyMap.UNAVAILABLE_KEYS, all);
+        }
     }
 
     private static void addCommandFields(ModuleCall.Command command, StepResult step, Map<String, Object> fields) {
@@ -140,7 +174,7 @@ public final class TaskResults {
         if (step.hasFailedToStart() && step.command().isPresent()) {
             fields.putAll(Map.of("changed", false, "msg", "Error executing command."));
         } else if (step.hasFailedToStart()) {
-            fields.put("msg", "Unable to change directory before execution: " + step.message());
+            fields.put("msg", OwnWording.mark("Unable to change directory before execution: " + step.message()));
         }
     }
 
@@ -154,6 +188,9 @@ public final class TaskResults {
             shape.putAll(createPartial(Map.of()));
             names.forEach(name -> shape.put(name, ""));
         });
+        if (call instanceof ModuleCall.Step step) {
+            addUnavailableFields(shape, step.report().listUnavailableFields());
+        }
         Function<Object, Object> fields = key -> {
             var _ = LazyMap.lookUp(shape, key);
             var hint =
@@ -161,7 +198,7 @@ public final class TaskResults {
             var problem = Problem.onCommandLine("unknown-variable", subject + " has no field \"" + key + "\"", hint);
             return new JinjaValue.Undefined(JinjaException.of(JinjaException.Kind.UNDEFINED, problem));
         };
-        return new LazyMap(List.of("changed", "failed", "skipped"), fields, fields);
+        return new LazyMap(List.of("changed", "failed"), fields, fields);
     }
 
     /** Combines the results of the items of a loop. */

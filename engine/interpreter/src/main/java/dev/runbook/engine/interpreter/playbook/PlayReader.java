@@ -14,6 +14,7 @@ import dev.runbook.engine.interpreter.model.Refusals;
 import dev.runbook.engine.interpreter.model.Role;
 import dev.runbook.engine.interpreter.model.Task;
 import dev.runbook.engine.interpreter.stage.Stages;
+import dev.runbook.engine.interpreter.variables.TaskLoop;
 import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.language.PlayControl;
 import dev.runbook.engine.language.TaskSyntax;
@@ -88,6 +89,7 @@ public record PlayReader(PlaybookFiles files, Stages stages, Play play, StaticEv
                             "register the result under one name, and derive the other variables with `set_fact`")
                     .at(register.position());
         }
+        TaskLoop.checkSyntax(task);
         var module = task.getModule();
         if (module.equals("action") || module.equals("local_action")) {
             return readTask(rewriteAction(task));
@@ -127,9 +129,27 @@ public record PlayReader(PlaybookFiles files, Stages stages, Play play, StaticEv
         var entries = new ArrayList<>(Task.without(task.own(), call.name()).entries());
         if (call.value() instanceof Mapping mapping
                 && Task.find(mapping, "module").orElse(null) instanceof Scalar module) {
-            entries.add(new MappingEntry(module, Task.without(mapping, "module")));
+            if (!module.text().strip().matches("[\\w.]+")) {
+                throw Refusals.unsupported(
+                                "a template or arguments in the name of a module",
+                                "write the module as the key of its arguments")
+                        .at(module.position());
+            }
+            var arguments = new ArrayList<>(Task.find(mapping, "args")
+                    .map(value -> Task.asMapping(value, "args").entries())
+                    .orElse(List.of()));
+            var given = arguments.stream().map(MappingEntry::name).toList();
+            arguments.addAll(mapping.filter(key -> !key.matches("module|args") && !given.contains(key))
+                    .entries());
+            entries.add(new MappingEntry(module, new Mapping(mapping.position(), arguments)));
         } else if (call.value() instanceof Scalar text) {
             var words = (text.text().strip() + " ").split("\\s", 2);
+            if (words[0].contains("{")) {
+                throw Refusals.unsupported(
+                                "a template as the name of a module",
+                                "write one task for each module, and select it with `when`")
+                        .at(text.position());
+            }
             entries.add(new MappingEntry(text.withText(words[0]), FreeForm.createScalar(text, words[1])));
         } else {
             throw Refusals.invalid(call.value(), "an action must name a module");
@@ -170,7 +190,7 @@ public record PlayReader(PlaybookFiles files, Stages stages, Play play, StaticEv
         play.includedHandlers().addAll(handlers);
         if (isPublic) {
             play.roles().add(node.role());
-        } else if (isStatic && !play.privateRoles().contains(node.role())) {
+        } else if (!play.privateRoles().contains(node.role())) {
             play.privateRoles().add(node.role());
         }
         return node;
@@ -203,6 +223,12 @@ public record PlayReader(PlaybookFiles files, Stages stages, Play play, StaticEv
         }
         Function<String, List<Path>> parts = part -> {
             var found = files.listRoleFiles(directory.resolve(part), from.getOrDefault(part, "main"));
+            if (found.stream().anyMatch(file -> !file.normalize().startsWith(directory.resolve(part)))) {
+                throw Refusals.create(
+                        "wrong-value",
+                        from.get(part) + " is outside the directory " + part + " of the role " + name,
+                        "use include_tasks or include_vars for such a file");
+            }
             if (found.isEmpty() && from.containsKey(part)) {
                 throw Refusals.create(
                         "file-missing", "the role " + name + " has no file " + part + "/" + from.get(part), "");
@@ -270,7 +296,7 @@ public record PlayReader(PlaybookFiles files, Stages stages, Play play, StaticEv
     public static void addHandlers(List<PlayNode> nodes, List<Task> handlers) {
         for (var node : nodes) {
             switch (node) {
-                case PlayNode.Single(var task) -> handlers.add(task);
+                case PlayNode.Single(var task) -> handlers.add(requireValidHandler(task));
                 case PlayNode.Block block -> addHandlers(block.tasks(), handlers);
                 case PlayNode.RunbookStep step -> addHandlers(List.of(step.node()), handlers);
                 case PlayNode.Batches batches -> addHandlers(List.of(batches.node()), handlers);
@@ -279,17 +305,41 @@ public record PlayReader(PlaybookFiles files, Stages stages, Play play, StaticEv
         }
     }
 
+    /** Ansible accepts one block around the handlers of a file, but no block within that block. */
+    public static Task requireValidHandler(Task task) {
+        var file = task.own().position().file();
+        if (task.source().isEmpty()
+                && task.parents().stream()
+                                .filter(keys -> keys.keys().contains("block")
+                                        && keys.position().file().equals(file))
+                                .count()
+                        > 1) {
+            throw Refusals.create(
+                            "wrong-value",
+                            "a handler cannot be in nested blocks",
+                            "move the tasks out of the inner block")
+                    .at(task.own().position());
+        }
+        return task;
+    }
+
     /** Creates the validation task for a role's entry point. Returns empty if that entry point declares no options. */
     private static Optional<Mapping> createValidationTask(Map<String, Object> meta, String entryPoint) {
-        return Optional.ofNullable((YamlValue) meta.get("argument_specs"))
+        var spec = Optional.ofNullable((YamlValue) meta.get("argument_specs"))
                 .flatMap(specs -> Task.find(Task.asMapping(specs, "argument_specs"), entryPoint))
-                .flatMap(spec -> Task.asMapping(spec, "a specification").findMappingEntry("options"))
-                .map(options -> new Mapping(
-                        options.key().position(),
-                        List.of(
-                                new MappingEntry(options.key().withText(ARGUMENT_SPECS), options.value()),
-                                new MappingEntry(
-                                        options.key().withText("tags"),
-                                        options.key().withText("always")))));
+                .map(value -> Task.asMapping(value, "a specification"));
+        var name = "Validating arguments against arg spec '" + entryPoint + "'"
+                + spec.flatMap(keys -> Task.find(keys, "short_description"))
+                        .map(text -> " - " + text.toJavaValue())
+                        .orElse("");
+        return spec.flatMap(keys -> keys.findMappingEntry("options")).map(options -> {
+            var key = options.key();
+            return new Mapping(
+                    key.position(),
+                    List.of(
+                            new MappingEntry(key.withText(ARGUMENT_SPECS), options.value()),
+                            new MappingEntry(key.withText("name"), key.withText(name)),
+                            new MappingEntry(key.withText("tags"), key.withText("always"))));
+        });
     }
 }

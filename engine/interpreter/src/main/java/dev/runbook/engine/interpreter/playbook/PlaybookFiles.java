@@ -50,15 +50,24 @@ import java.util.stream.Stream;
 public final class PlaybookFiles {
     /** The values that give the same result as the default, for the settings that are not implemented. */
     private static final Map<String, String> DEFAULT_SETTINGS = Map.of(
-            "defaults.hash_behaviour", "replace",
-            "defaults.playbook_vars_root", "top",
-            "defaults.executable", "((/usr)?/bin/)?sh",
-            "defaults.gathering", "implicit|smart|explicit",
+            "defaults.hash_behaviour",
+            "replace",
+            "defaults.playbook_vars_root",
+            "top",
+            "defaults.executable",
+            "((/usr)?/bin/)?sh",
+            "defaults.gathering",
+            "implicit|smart|explicit",
             "defaults.precedence",
-                    "all_inventory, *groups_inventory, *all_plugins_inventory, *all_plugins_play, *groups_plugins_inventory, *groups_plugins_play",
-            "defaults.vars_plugins_enabled", "(ansible\\.builtin\\.)?host_group_vars",
-            "tags.run", "|all",
-            "tags.skip", "");
+            "all_inventory, *groups_inventory, *all_plugins_inventory, *all_plugins_play, *groups_plugins_inventory, *groups_plugins_play",
+            "defaults.vars_plugins_enabled",
+            "(ansible\\.builtin\\.)?host_group_vars",
+            "defaults.no_log",
+            "(?i)false|no|off|0|",
+            "tags.run",
+            "|all",
+            "tags.skip",
+            "");
 
     /** The destination of a step that may write any file. */
     public static final Path ANYWHERE = Path.of("/");
@@ -69,6 +78,9 @@ public final class PlaybookFiles {
 
     /** Matches {@code 'b' in a} and {@code 'b' not in a}. */
     private static final Pattern FIELD_TEST = Pattern.compile("['\"](\\w++)['\"] ++(?:not ++)?in ++(\\w++)(?![.\\[])");
+
+    /** Matches {@code a is changed} and {@code a is not changed}. */
+    private static final Pattern CHANGE_TEST = Pattern.compile("\\b(\\w++) ++is ++(?:not ++)?changed?\\b");
 
     private static final String FILE_READ = "file ";
     private static final String SEARCH = "find ";
@@ -227,6 +239,9 @@ public final class PlaybookFiles {
         document.streamScalars()
                 .flatMap(scalar -> FIELD_TEST.matcher(scalar.text()).results())
                 .forEach(test -> found.addAll(List.of(test.group(2) + "." + test.group(1), test.group(1))));
+        document.streamScalars()
+                .flatMap(scalar -> CHANGE_TEST.matcher(scalar.text()).results())
+                .forEach(test -> found.add(test.group(1) + ".changed"));
         return found;
     }
 
@@ -252,6 +267,11 @@ public final class PlaybookFiles {
     /** Reads from the controller once in each stage, in a way that a resumed run can replay. */
     public List<String> readOnce(String key, Supplier<List<String>> source) {
         return answers.computeIfAbsent(key, _ -> reader.readOnController(key, source));
+    }
+
+    /** Makes a template read the clock again, after a wait that has ended no stage. */
+    public void forgetClock() {
+        answers.remove(HostReader.CLOCK);
     }
 
     private String readTextNow(Path path) {

@@ -15,10 +15,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
-/** Gives the hosts of a play their facts, at its start and after the tasks that renew them. */
-record FactGathering(PlayScopes scopes, HostSelector selector) {
+/**
+ * Gives the hosts of a play their facts, at the start of their batch and after the tasks that renew them.
+ *
+ * @param delegates the hosts on which a task of another host has run in this play
+ */
+record FactGathering(PlayScopes scopes, HostSelector selector, Set<String> delegates) {
     /** The facts that a new host name changes. */
     private static final List<String> NAME_FACTS = List.of("hostname", "nodename", "fqdn", "domain");
 
@@ -34,7 +40,10 @@ record FactGathering(PlayScopes scopes, HostSelector selector) {
     }
 
     /** Requests the facts at the start of a play. They are gathered only if something needs them. */
-    void request(Task play, List<HostState> hosts) {
+    Map<HostState, Supplier<Map<String, Object>>> request(Task play, List<HostState> hosts) {
+        if (hosts.isEmpty()) {
+            return Map.of();
+        }
         var targets = new LinkedHashMap<HostState, InventoryHost>();
         for (var state : hosts) {
             state.hasFactsOfPlay = true;
@@ -46,7 +55,22 @@ record FactGathering(PlayScopes scopes, HostSelector selector) {
         }
         var gathering =
                 requestFrom(targets, new Progress.Boundary(scopes.play().keys().position(), "the play gathers facts"));
-        targets.forEach((state, target) -> state.data.setGatheredFacts(() -> gathering.getFacts(target)));
+        var requested = new HashMap<HostState, Supplier<Map<String, Object>>>();
+        targets.forEach((state, target) -> requested.put(state, () -> gathering.getFacts(target)));
+        return Map.copyOf(requested);
+    }
+
+    /**
+     * Gives the hosts of a batch their facts. Ansible gathers them only now, which would begin a stage. Those from the start
+     * of the play are the same, unless an earlier batch has delegated a task to the host.
+     */
+    void beginBatch(Task play, List<HostState> batch, Map<HostState, Supplier<Map<String, Object>>> requested) {
+        var renewed = request(
+                play,
+                batch.stream().filter(host -> delegates.contains(host.name())).toList());
+        for (var host : batch) {
+            host.data.setGatheredFacts(renewed.getOrDefault(host, Objects.requireNonNull(requested.get(host))));
+        }
     }
 
     /** Notes the user as whom Ansible would have gathered the facts. */
@@ -62,6 +86,7 @@ record FactGathering(PlayScopes scopes, HostSelector selector) {
 
     private void setUser(Task task, HostState host) {
         var stages = scopes.sources().stages();
+        host.data.setFactEnvironment(() -> scopes.create(task, host).evaluateEnvironmentWithoutFacts());
         stages.problems()
                 .reportFailures(
                         task.own(),
@@ -77,6 +102,9 @@ record FactGathering(PlayScopes scopes, HostSelector selector) {
         boolean renames = scopes.sources().modules().has(task, ModuleTrait.CHANGES_HOST_NAME);
         for (var run : runs) {
             for (var item : run.items) {
+                if (!item.getTarget().name().equals(run.state.name()) && !item.has(ModuleTrait.NEEDS_NO_HOST)) {
+                    delegates.add(item.getTarget().name());
+                }
                 if (renames && item.findCall().isPresent()) {
                     renamed.put(getFactOwner(item, run.state), item.getTarget());
                 }

@@ -162,7 +162,7 @@ final class GuardTracker {
         };
     }
 
-    private static Stream<YamlValue.Mapping> streamTasks(List<PlayNode> nodes) {
+    static Stream<YamlValue.Mapping> streamTasks(List<PlayNode> nodes) {
         return nodes.stream().flatMap(node -> switch (node) {
             case PlayNode.Single(var task) ->
                 Stream.concat(task.parents().stream().skip(1), Stream.of(task.own()));

@@ -40,6 +40,9 @@ final class HostState {
 
     boolean hasLeftPlay;
 
+    /** Whether the host skips the rest of the innermost role. */
+    boolean hasLeftRole;
+
     /** Whether this play or an earlier play has begun by gathering the facts of the host. */
     boolean hasFactsOfPlay;
 
@@ -51,6 +54,9 @@ final class HostState {
 
     /** In a forecast, the unknown value that decides whether the host has left the play. */
     Optional<String> possibleExit = Optional.empty();
+
+    /** In a forecast, the unknown value that decides whether the host has left the current role. */
+    Optional<String> possibleEndOfRole = Optional.empty();
 
     HostState(HostData data) {
         this.data = data;
@@ -65,11 +71,21 @@ final class HostState {
     }
 
     boolean isActive() {
-        return !hasLeftPlay && failures.isEmpty();
+        return !hasLeftPlay && !hasLeftRole && failures.isEmpty();
     }
 
     Optional<String> findDoubt() {
-        return doubt.or(() -> possibleFailure).or(() -> possibleExit);
+        return doubt.or(() -> possibleFailure).or(() -> possibleExit).or(() -> possibleEndOfRole);
+    }
+
+    void leaveRole(Optional<String> unknown) {
+        hasLeftRole = unknown.isEmpty();
+        possibleEndOfRole = unknown;
+    }
+
+    void clearFacts() {
+        data.clearFacts();
+        hasFactsOfPlay = false;
     }
 
     /** Ends the play for this host. With a doubt, a forecast only notes that the play may have ended. */

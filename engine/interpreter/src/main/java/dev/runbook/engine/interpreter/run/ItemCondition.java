@@ -3,6 +3,7 @@ package dev.runbook.engine.interpreter.run;
 import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.interpreter.model.Task;
 import dev.runbook.engine.interpreter.modules.SupportCheck;
+import dev.runbook.engine.interpreter.modules.TaskResults;
 import dev.runbook.engine.interpreter.modules.TypedTask;
 import dev.runbook.engine.interpreter.stage.Trigger;
 import dev.runbook.engine.interpreter.variables.TaskScope;
@@ -12,6 +13,7 @@ import dev.runbook.engine.language.expression.Privacy;
 import dev.runbook.engine.language.expression.Value;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Whether one item runs. The engine can decide some conditions between two steps, so they need not end a stage. */
@@ -20,6 +22,10 @@ final class ItemCondition {
     private final Task task;
     private final List<PlannedCondition> planned = new ArrayList<>();
     private Trigger trigger;
+
+    /** The condition that is false, or that the trigger stands for. */
+    private Optional<YamlValue> decisive = Optional.empty();
+
     private Optional<String> doubt;
 
     /** Starts from the notification of a handler, and from the doubt of a forecast about the host or the loop. */
@@ -45,6 +51,10 @@ final class ItemCondition {
         return doubt;
     }
 
+    Map<Object, Object> createSkippedResult() {
+        return TaskResults.createSkipped(decisive.map(YamlValue::toJavaValue));
+    }
+
     void addDoubt(String subject) {
         if (doubt.isEmpty()) {
             doubt = Optional.of(subject);
@@ -68,6 +78,7 @@ final class ItemCondition {
                 SupportCheck.checkCondition(scope, written);
                 addDoubt(unknown.subject());
             } else if (!secrecy.useCondition(holds)) {
+                decisive = Optional.of(written);
                 return false;
             }
         }
@@ -84,6 +95,7 @@ final class ItemCondition {
             planned.add(forPlanner.get());
         } else if (changes.isPresent()) {
             trigger = changes.get();
+            decisive = Optional.of(written);
         } else {
             return scope.holds(List.of(written));
         }

@@ -17,6 +17,7 @@ import dev.runbook.engine.interpreter.stage.Trigger;
 import dev.runbook.engine.interpreter.stage.Verdict;
 import dev.runbook.engine.interpreter.variables.TaskLoop;
 import dev.runbook.engine.jinja.JinjaException;
+import dev.runbook.engine.jinja.OwnWording;
 import dev.runbook.engine.language.Concealment;
 import dev.runbook.engine.language.TaskStatus;
 import dev.runbook.engine.language.expression.MissingValueException;
@@ -63,7 +64,7 @@ record ItemJudge(ItemRun item, Task task, ItemResult result, Stages stages) {
         result.isChanged = declared.isPresent() || followsStep ? declared : Optional.of(!changes.equals(Trigger.NEVER));
         result.set(() -> {
             if (!trigger.holds()) {
-                return TaskResults.SKIPPED;
+                return item.condition.createSkippedResult();
             }
             var found = fields.get();
             if (declared.isPresent() && TaskResults.isKnown(found)) {
@@ -91,11 +92,15 @@ record ItemJudge(ItemRun item, Task task, ItemResult result, Stages stages) {
                 }
                 fields.put("attempts", (long) evaluated.retries());
                 fields.put("failed", true);
-                var reason = task.find("until").isPresent()
-                        ? describeCondition("until") + " is false"
-                        : "the task still fails";
-                cause = Optional.of(reason + " after " + item.attempts + " attempts"
-                        + cause.map(text -> ": " + text).orElse(""));
+                fields.put("exception", TaskResults.NO_TRACEBACK);
+                // As in Ansible, a false `failed_when` still decides, although the result now counts as failed.
+                if (cause.isPresent() || task.find("failed_when").isEmpty()) {
+                    var reason = task.find("until").isPresent()
+                            ? describeCondition("until") + " is false"
+                            : "the task still fails";
+                    cause = Optional.of(reason + " after " + item.attempts + " attempts"
+                            + cause.map(text -> ": " + text).orElse(""));
+                }
             }
             boolean isChanged = TaskResults.isSet(fields, "changed");
             result.change = isChanged ? Trigger.ALWAYS : Trigger.NEVER;
@@ -134,14 +139,21 @@ record ItemJudge(ItemRun item, Task task, ItemResult result, Stages stages) {
             if (fails.isPresent()) {
                 fields.put("failed", fails.get());
                 fields.put("failed_when_result", fails.get());
+                if (fails.get()) {
+                    fields.put("exception", TaskResults.NO_TRACEBACK);
+                } else if (TaskResults.isKnown(fields) && fields.remove("exception") != null) {
+                    fields.put("failed_when_suppressed_exception", TaskResults.NO_TRACEBACK);
+                }
                 return fails.get() ? Optional.of(describeCondition(keyword) + " is true") : Optional.empty();
             }
         } catch (JinjaException e) {
-            if (!Refusals.isTaskFailure(e) || !stages.hasStarted()) {
+            boolean isHandled = evaluated.ignoresErrors() || item.owner.state.rescueDepth > 0;
+            if (!Refusals.isTaskFailure(e) || !(stages.hasStarted() || isHandled)) {
                 throw e;
             }
             fields.put("failed", true);
-            fields.put(keyword + "_result", e.reason());
+            fields.put("exception", TaskResults.NO_TRACEBACK);
+            fields.put(keyword + "_result", toMessage(e));
             return Optional.of("cannot evaluate `" + keyword + "`" + (item.isPrivate() ? "" : ": " + e.reason()));
         }
         if (!TaskResults.isSet(fields, "failed")) {
@@ -196,14 +208,18 @@ record ItemJudge(ItemRun item, Task task, ItemResult result, Stages stages) {
         } else if (!Refusals.isTaskFailure(error)) {
             refuse(error);
         } else if (item.condition.decide()) {
-            // A `rescue` section may search the message for Ansible's words.
-            var message = error.reason().replaceFirst("variable \"(\\w+)\" is undefined", "'$1' is undefined");
+            var message = toMessage(error);
             result.set(() -> TaskResults.createFailure(Map.of("msg", message)));
             fail(error, item.createScope().mayHaveFlag("ignore_errors", true), item.step.isPresent());
             item.doubt().ifPresent(subject -> item.forgetResult(subject, false));
         } else {
             result.setOutcome(TaskStatus.SKIPPED, false);
         }
+    }
+
+    /** A `rescue` section may search the message for Ansible's words. */
+    private static String toMessage(JinjaException error) {
+        return OwnWording.mark(error.reason().replaceFirst("variable \"(\\w+)\" is undefined", "'$1' is undefined"));
     }
 
     /** Refuses an unsupported item, unless it is skipped or only the run can tell whether it is reached. */

@@ -49,7 +49,7 @@ final class ItemResult {
 
     boolean endsLoop;
 
-    private Supplier<Map<Object, Object>> fields = () -> TaskResults.SKIPPED;
+    private Supplier<Map<Object, Object>> fields = () -> TaskResults.createSkipped(Optional.empty());
 
     /** Returns the fields, or throws a {@link MissingValueException}. */
     Map<Object, Object> get() {

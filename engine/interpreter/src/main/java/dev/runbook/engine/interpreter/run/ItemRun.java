@@ -80,6 +80,7 @@ final class ItemRun {
         sources = owner.sources;
         secrecy = new ItemSecrecy(owner.itemPrivacy());
         condition = new ItemCondition(sources, task, owner.notification, doubt);
+        result.set(condition::createSkippedResult);
         locals = new HashMap<>(earlier);
         locals.putAll(exportLoopVariables());
     }
@@ -356,7 +357,7 @@ final class ItemRun {
         if (value.privacy().or(owner.itemPrivacy()).isMasked() && !has(ModuleTrait.ONLY_REPORTS)) {
             // The asterisks would replace a password in a file, or match every name in a shell.
             throw Refusals.create(
-                    "expression-failed",
+                    "secret-use",
                     "the arguments use a result in which a secret is masked",
                     "set `no_log: true` on the task that registers the result");
         }
@@ -395,6 +396,9 @@ final class ItemRun {
             case ModuleCall.Failure failure -> judge.judge(TaskResults.createFailure(failure.fields()));
             case ModuleCall.Variables set -> {
                 set.values().forEach((name, value) -> result.variables.put(name, toVariable(value)));
+                if (set.origin() == ModuleCall.Variables.Origin.FACT) {
+                    result.facts.putAll(result.variables);
+                }
                 judge.judge(TaskResults.create(set.fields()));
             }
             case ModuleCall.Skipped skipped -> {
@@ -444,7 +448,7 @@ final class ItemRun {
         }
         var answer = sources.reader()
                 .ask(prompt.text(), prompt.echoes())
-                .orElseThrow(() -> Refusals.create("expression-failed", "the run was interrupted at this prompt", ""));
+                .orElseThrow(() -> Refusals.create("task-failed", "the run was interrupted at this prompt", ""));
         return TaskResults.createPartial(prompt.fields().apply(answer));
     }
 

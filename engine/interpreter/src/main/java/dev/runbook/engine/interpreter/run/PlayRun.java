@@ -46,6 +46,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -81,6 +82,8 @@ final class PlayRun {
 
     private static final int MAX_TASK_ITEMS = 250_000;
 
+    private static final String HANDLE_FAILURE = "handle the failure with `rescue` or `ignore_errors`";
+
     private final VariableSources sources;
     private final HostSelector selector;
     private final ReachedSteps reachedSteps;
@@ -94,7 +97,7 @@ final class PlayRun {
     private final PlayScopes scopes;
     private final FactGathering facts;
     private final HandlerNotifications notifications;
-    private final LanguageDifferences differences;
+    private final VariableFiles variableFiles;
     private final PlayReader reader;
     private final Task root;
 
@@ -110,6 +113,9 @@ final class PlayRun {
     private boolean isInHandler;
     private boolean isInSerialBlock;
     private boolean forcesHandlers;
+
+    /** Whether Ansible would not keep the hosts in step, and would therefore ignore {@code run_once}. */
+    private boolean isFree;
 
     /** The handlers that a play with {@code force_handlers} has begun. */
     private final List<TaskRun> handlerRuns = new ArrayList<>();
@@ -136,17 +142,19 @@ final class PlayRun {
         problems = stages.problems();
         writer = stages.writer();
         scopes = new PlayScopes(sources, play, members);
-        facts = new FactGathering(scopes, selector);
+        facts = new FactGathering(scopes, selector, new HashSet<>());
         notifications = new HandlerNotifications(scopes, source.inheritedHandlers());
         reader = new PlayReader(sources.files(), stages, play, scopes);
         root = Task.ofPlay(play.keys());
-        differences = new LanguageDifferences(problems, root, members);
+        variableFiles = new VariableFiles(scopes, root);
     }
 
     /** Runs a play of a playbook. {@code imported} has the conditions, tags and variables of the imports around it. */
     void runPlay(List<Mapping> imported) {
         for (var entry : play.keys().entries()) {
-            if (!PLAY_KEYS.contains(entry.name()) && !TaskSyntax.KEYWORDS.contains(entry.name())) {
+            boolean asksNothing = entry.name().equals("vars_prompt")
+                    && Task.listItems(root.find("vars_prompt")).isEmpty();
+            if (!PLAY_KEYS.contains(entry.name()) && !TaskSyntax.KEYWORDS.contains(entry.name()) && !asksNothing) {
                 problems.report(ProblemLog.describe(
                         Refusals.unsupported(
                                         "the keyword " + entry.name(),
@@ -163,6 +171,11 @@ final class PlayRun {
         play.variables().putAll(Task.readVariables(Task.find(play.keys(), "vars")));
         // As in Ansible, an import overrides the variables of its plays and of the imports within them.
         imported.reversed().forEach(keys -> play.variables().putAll(Task.readVariables(Task.find(keys, "vars"))));
+        boolean hasComputedHosts =
+                root.find("hosts").stream().flatMap(YamlValue::streamScalars).anyMatch(YamlValue.Scalar::isTemplate);
+        if (hasComputedHosts) {
+            variableFiles.loadWithoutHost();
+        }
         var scope = scopes.createStatic(root);
         var pattern = selector.parsePattern(
                 root.find("hosts").orElseThrow(() -> Refusals.create("no-hosts", "the play has no `hosts`", "")),
@@ -173,6 +186,15 @@ final class PlayRun {
         if (hosts.isEmpty()) {
             return;
         }
+        if (!hasComputedHosts) {
+            variableFiles.loadWithoutHost();
+            scope = scopes.createStatic(root);
+        }
+        isFree = scope.findKeyword("strategy")
+                .or(() -> sources.files().findSetting("strategy"))
+                .orElse("")
+                .toString()
+                .matches("(.*[._])?(free|host_pinned)");
         forcesHandlers = scope.findFlag("force_handlers").orElse(sources.files().isEnabled("force_handlers"));
         writer.beginPlay(new TaskOrigin.Play(
                 new TaskLoop(scope).findName().orElseGet(pattern::toString), root.formatLocation()));
@@ -191,10 +213,7 @@ final class PlayRun {
         // The listed roles precede those that they import.
         var listed = sources.files().isEnabled("private_role_vars") ? play.privateRoles() : play.roles();
         listed.addAll(0, roles.stream().map(PlayNode.RoleRun::role).toList());
-        if (!gathering.isEmpty()) {
-            facts.request(root, gathering);
-        }
-        hosts.forEach(this::loadPlayVariables);
+        var requested = facts.request(root, gathering);
         // Ansible reads the sections in this order, which decides the precedence among imported roles.
         var before = reader.readTasks(root.find("pre_tasks"), parent);
         var after = reader.readTasks(root.find("post_tasks"), parent);
@@ -202,7 +221,7 @@ final class PlayRun {
         tasks.addAll(reader.readTasks(root.find("tasks"), parent));
         // The condition of an import does not apply to the handlers of a play.
         PlayReader.addHandlers(reader.readTasks(root.find("handlers"), root), play.ownHandlers());
-        var sizes = stages.evaluate(root, () -> scope.findKeyword("serial"))
+        var sizes = stages.evaluate(root, () -> scopes.createStatic(root).findKeyword("serial"))
                 .map(Values::splitList)
                 .orElse(List.of());
         int roleCount = play.roles().size();
@@ -215,6 +234,8 @@ final class PlayRun {
             from += size;
             members.batch = batch;
             var gathered = intersect(batch, gathering);
+            facts.beginBatch(root, gathered, requested);
+            batch.forEach(variableFiles::load);
             if (!gathered.isEmpty()) {
                 facts.setUsers(root, gathered);
                 stages.tasks().begin(TaskSummary.ofFactGathering(root, writer.findPlay(), gathered));
@@ -257,7 +278,7 @@ final class PlayRun {
         var taskReader = new RunbookTaskReader(reader, loaded);
         var tasks = taskReader.read(runbook.tasks(), root);
         PlayReader.addHandlers(taskReader.read(runbook.handlers(), root), play.ownHandlers());
-        facts.request(root, hosts);
+        facts.beginBatch(root, hosts, facts.request(root, hosts));
         runSections(hosts, List.of(tasks, List.of()));
     }
 
@@ -426,27 +447,6 @@ final class PlayRun {
         return text.endsWith("%") ? Math.max(1, (int) (number / 100.0 * hosts)) : number == 0 ? hosts : number;
     }
 
-    private void loadPlayVariables(HostState host) {
-        for (var entry : Task.listItems(root.find("vars_files"))) {
-            problems.reportFailures(
-                    entry,
-                    () -> host.data.setPlayVariables(stages.evaluate(root, () -> readVariableFile(entry, host))));
-        }
-    }
-
-    private Map<String, Object> readVariableFile(YamlValue entry, HostState host) {
-        var files = sources.files();
-        var names = Task.listItems(Optional.of(entry)).stream()
-                .map(scopes.create(root, host)::evaluateText)
-                .toList();
-        var lastName = names.getLast();
-        var path = names.stream()
-                .flatMap(name -> files.find("vars", name, root, play, host.name()).stream())
-                .findFirst()
-                .orElseGet(() -> files.locate("vars", lastName, root, play, host.name()));
-        return files.readVariables(List.of(path));
-    }
-
     private static List<HostState> listActive(List<HostState> hosts) {
         return hosts.stream().filter(HostState::isActive).toList();
     }
@@ -504,7 +504,11 @@ final class PlayRun {
 
     private void runRole(PlayNode.RoleRun node, List<HostState> hosts) {
         run(node.dependencies(), hosts);
+        var certain =
+                hosts.stream().filter(host -> host.possibleEndOfRole.isEmpty()).toList();
         run(node.tasks(), hosts);
+        hosts.forEach(host -> host.hasLeftRole = false);
+        certain.forEach(host -> host.possibleEndOfRole = Optional.empty());
         hosts.forEach(HostState::leaveBlock);
         var identity = node.role().identity();
         for (var host : listActive(hosts)) {
@@ -527,6 +531,9 @@ final class PlayRun {
             runWithRescue(block, hosts);
             stages.end(end);
         } catch (Stages.RunFailedException e) {
+            if (!stages.hasStarted()) {
+                refuseClearedErrors(block);
+            }
             stages.discardPendingSteps();
             stages.beginCleanup();
         } finally {
@@ -542,6 +549,19 @@ final class PlayRun {
             stages.end(end);
             throw new Stages.RunFailedException();
         }
+    }
+
+    /** Explains why a playbook fails here that continues in Ansible. */
+    private void refuseClearedErrors(PlayNode.Block block) {
+        GuardTracker.streamTasks(block.always())
+                .flatMap(YamlValue::streamScalars)
+                .filter(text -> text.text().equals("clear_host_errors"))
+                .findFirst()
+                .ifPresent(text -> problems.report(Problem.at(
+                        text.position(),
+                        "ansible-construct",
+                        "continuing after a failure with `meta: clear_host_errors` is not supported",
+                        HANDLE_FAILURE)));
     }
 
     private void runWithRescue(PlayNode.Block block, List<HostState> hosts) {
@@ -669,7 +689,10 @@ final class PlayRun {
         if (!stages.evaluate(task, () -> isSelectedByTags(task, scope))) {
             return;
         }
-        boolean runsOnce = !task.is(PlayControl.META) && scope.mayHaveFlag("run_once", true);
+        if (isInHandler) {
+            PlayReader.requireValidHandler(task);
+        }
+        boolean runsOnce = !isFree && !task.is(PlayControl.META) && scope.mayHaveFlag("run_once", true);
         if (typed.isPresent()) {
             reachedSteps.checkFailureHandling(task, typed.get(), hosts.getFirst().rescueDepth > 0, stages.isInAlways());
             // A handler that failed after such a step could not get the old files back.
@@ -722,7 +745,7 @@ final class PlayRun {
         }
         typed.ifPresent(step -> reachedSteps.record(task, step, runs));
         taskListener.accept(runs.size());
-        differences.check(task, runs);
+        problems.warnAboutTestsOfMessages(task);
         guards.record(task, name, scope, runs, sources.modules().has(task, ModuleTrait.ALWAYS_FAILS));
         recordFailures(task, runs, runsOnce);
         for (var run : runs) {
@@ -734,6 +757,7 @@ final class PlayRun {
         }
         changeInventory(runs);
         facts.update(task, runs, runsOnce);
+        variableFiles.reloadAfter(runs);
         runMetaActions(runs);
         guards.runGuardedBy(ownGuards, () -> runInclusions(task, runs));
         if (hasCheckpoint(task, scope)) {
@@ -884,7 +908,11 @@ final class PlayRun {
             if (pauses) {
                 reads.announcePause();
             }
-            reads.pause(Collections.max(waiting.stream().map(ItemRun::pause).toList()));
+            var pause = Collections.max(waiting.stream().map(ItemRun::pause).toList());
+            reads.pause(pause);
+            if (pause.isPositive()) {
+                sources.files().forgetClock();
+            }
             reads.readTogether(
                     () -> waiting.stream()
                             .<Runnable>map(item -> item::previewContinuation)
@@ -956,15 +984,38 @@ final class PlayRun {
                     continue;
                 }
                 switch (action) {
-                    case "flush_handlers" -> flushing.put(run.state, item.doubt());
+                    case "flush_handlers" -> {
+                        if (isInHandler) {
+                            throw Refusals.create("wrong-value", "a handler cannot flush the handlers", "");
+                        }
+                        flushing.put(run.state, item.doubt());
+                    }
                     case "end_host" -> run.state.leavePlay(item.doubt());
-                    case "end_play" -> {
+                    case "end_play", "end_batch" -> {
                         // As in Ansible, the first host decides for all.
                         if (run.equals(runs.getFirst())) {
-                            members.all.forEach(host -> host.leavePlay(item.doubt()));
+                            (action.equals("end_play") ? members.all : members.batch)
+                                    .forEach(host -> host.leavePlay(item.doubt()));
                         }
                     }
-                    case "noop", "clear_host_errors" -> {}
+                    case "end_role" -> {
+                        if (isInHandler || run.task.findRole().isEmpty()) {
+                            throw Refusals.create("wrong-value", "only a task of a role can end that role", "");
+                        }
+                        run.state.leaveRole(item.doubt());
+                    }
+                    case "clear_facts" -> {
+                        stages.limits().noteEstimateIf(item.doubt().isPresent());
+                        if (item.doubt().isEmpty() && run.equals(runs.getFirst())) {
+                            members.batch.forEach(HostState::clearFacts);
+                        }
+                    }
+                    case "clear_host_errors" ->
+                        problems.warnOfDifference(
+                                run.task.own().position(),
+                                "`clear_host_errors` has no effect, because a failure that nothing handles ends the run on all hosts",
+                                HANDLE_FAILURE);
+                    case "noop" -> {}
                     default ->
                         throw Refusals.unsupported("`meta: " + action + "`", "use `when` to skip tasks or hosts");
                 }

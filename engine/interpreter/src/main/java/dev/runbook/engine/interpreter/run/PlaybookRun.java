@@ -196,14 +196,15 @@ public final class PlaybookRun {
                         .filter(entry -> entry.name().endsWith(AnsibleContent.PLAYBOOK))
                         .findFirst();
                 if (other.isEmpty()) {
-                    warnOfVariablesThatAnsibleOmits(keys, directory);
+                    sources.inventory().setHiddenDirectories(listHiddenDirectories(directory));
                     createPlayRun(keys, directory).runPlay(imported);
                     return;
                 }
+                var importing = new Play(keys, directory);
+                importing.variables().putAll(Task.readVariables(Task.find(keys, "vars")));
                 var path = directory
-                        .resolve(
-                                sources.createStaticScope(new Play(keys, directory), new PlayHosts(), Task.ofPlay(keys))
-                                        .evaluateText(other.get().value()))
+                        .resolve(sources.createStaticScope(importing, new PlayHosts(), Task.ofPlay(keys))
+                                .evaluateText(other.get().value()))
                         .normalize();
                 if (!path.resolveSibling("").equals(directory) && hasVariablesDirectory(path.resolveSibling(""))) {
                     throw Refusals.unsupported(
@@ -221,22 +222,19 @@ public final class PlaybookRun {
     }
 
     /** Ansible reads the variables next to the main playbook only for the plays in that directory, or with an inventory there. */
-    private void warnOfVariablesThatAnsibleOmits(Mapping play, Path directory) {
+    private List<Path> listHiddenDirectories(Path directory) {
         var base = source.request().environment().workingDirectory();
         var main = base.resolve(source.request().runbook()).normalize().resolveSibling("");
         if (directory.equals(main) || !hasVariablesDirectory(main)) {
-            return;
+            return List.of();
         }
         for (var inventory : source.request().inventories()) {
             var path = base.resolve(inventory).normalize();
             if (main.equals(Files.isRegularFile(path) ? path.getParent() : path)) {
-                return;
+                return List.of();
             }
         }
-        problems.warnOfDifference(
-                play.position(),
-                "this play sees the group_vars and host_vars next to the main playbook, but in Ansible it does not",
-                "check the values in the plan. To get the same values in both tools, move the variables next to the inventory");
+        return List.of(main.resolve("group_vars"), main.resolve("host_vars"));
     }
 
     private static boolean hasVariablesDirectory(Path directory) {

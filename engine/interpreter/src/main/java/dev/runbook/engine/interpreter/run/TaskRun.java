@@ -12,6 +12,7 @@ import dev.runbook.engine.interpreter.variables.TaskLoop;
 import dev.runbook.engine.interpreter.variables.TaskScope;
 import dev.runbook.engine.interpreter.variables.Variable;
 import dev.runbook.engine.interpreter.variables.VariableSources;
+import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.jinja.LazyMap;
 import dev.runbook.engine.language.expression.MissingValueException;
 import dev.runbook.engine.language.expression.Privacy;
@@ -35,7 +36,8 @@ import java.util.function.Function;
  * this host needs the stage to end.
  */
 final class TaskRun {
-    private record Loop(Duration pause, List<Map<String, Object>> iterations) {}
+    /** Without a list, a skipped task has the result of a task without a loop. */
+    private record Loop(Duration pause, List<Map<String, Object>> iterations, boolean hasItems) {}
 
     /** The result of an item that has not been judged yet. */
     private static final Variable PREVIOUS_RESULT =
@@ -100,7 +102,7 @@ final class TaskRun {
             return;
         }
         var loop = new TaskLoop(createScope(Map.of()));
-        var listed = sources.privacy().resolve(task, () -> new Loop(loop.getPause(), loop.listIterations()));
+        var listed = sources.privacy().resolve(task, () -> evaluateLoop(loop));
         itemPrivacy = listed.privacy();
         if (listed instanceof Value.Unknown<Loop> unknown) {
             unknownItems = Optional.of(unknown.subject());
@@ -112,7 +114,18 @@ final class TaskRun {
         } else {
             itemPause = listed.get().pause();
             iterations.addAll(listed.get().iterations());
-            isLoop = true;
+            isLoop = listed.get().hasItems();
+        }
+    }
+
+    private static Loop evaluateLoop(TaskLoop loop) {
+        try {
+            return new Loop(loop.getPause(), loop.listIterations(), /* hasItems= */ true);
+        } catch (JinjaException e) {
+            if (e.kind() == JinjaException.Kind.UNDEFINED && loop.isSkippedWithoutItem()) {
+                return new Loop(Duration.ZERO, List.of(Map.of()), /* hasItems= */ false);
+            }
+            throw e;
         }
     }
 
@@ -304,6 +317,10 @@ final class TaskRun {
         Map<Object, Object> result =
                 TaskResults.isKnown(fields) ? new LinkedHashMap<>(fields) : LazyMap.transform(fields, value -> value);
         result.putAll(item.loopVariables);
+        if (TaskResults.isKnown(fields) && fields.containsKey("cmd")) {
+            // Ansible removes the arguments of a module only from the result of the whole task.
+            TaskResults.addUnavailableFields(result, List.of("invocation"));
+        }
         return result;
     }
 

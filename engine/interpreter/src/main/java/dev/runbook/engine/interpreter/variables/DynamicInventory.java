@@ -2,6 +2,7 @@ package dev.runbook.engine.interpreter.variables;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.module.ModuleCall;
+import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.interpreter.model.ForecastLimits;
 import dev.runbook.engine.interpreter.model.ProblemLog;
 import dev.runbook.engine.interpreter.model.Refusals;
@@ -16,6 +17,7 @@ import dev.runbook.engine.language.inventory.Inventory;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import dev.runbook.engine.language.inventory.InventoryOrigin;
 import dev.runbook.engine.language.inventory.SecretResolver;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -48,6 +50,9 @@ public final class DynamicInventory {
     private final List<GroupMembership> possibleMemberships = new ArrayList<>();
     private Inventory current;
 
+    /** The directories of variables that Ansible does not read for the current play. */
+    private List<Path> hiddenDirectories = List.of();
+
     public DynamicInventory(
             RunbookLoadResult.LoadedRunbook loaded, PlaybookFiles files, ProblemLog problems, ForecastLimits limits) {
         this.loaded = loaded;
@@ -62,6 +67,27 @@ public final class DynamicInventory {
         return current;
     }
 
+    public void setHiddenDirectories(List<Path> directories) {
+        hiddenDirectories = directories;
+    }
+
+    /** Refuses a variable of the inventory that Ansible would not give to the current play. */
+    void requireVisible(String name, YamlValue value) {
+        for (var directory : hiddenDirectories) {
+            if (files.environment()
+                    .workingDirectory()
+                    .resolve(value.position().file())
+                    .normalize()
+                    .startsWith(directory)) {
+                throw Refusals.create(
+                        "ansible-construct",
+                        name + " comes from " + value.position().file()
+                                + ", which Ansible does not read for a play from another directory",
+                        "move group_vars and host_vars next to the inventory");
+            }
+        }
+    }
+
     public HostData getData(InventoryHost host) {
         return data.computeIfAbsent(host.name(), _ -> new HostData(host));
     }
@@ -74,6 +100,13 @@ public final class DynamicInventory {
     /** Adds a host to those that the run connects to. Reports a locked file of the host. Returns false after reporting a problem with its connection. */
     public boolean checkConnection(InventoryHost host) {
         loaded.inventory().findHost(host.name()).ifPresent(declared -> usedHosts.put(host.name(), declared));
+        if (!hiddenDirectories.isEmpty()) {
+            host.vars().forEach((name, value) -> {
+                if (ConnectionVariables.includes(name)) {
+                    requireVisible(name, value);
+                }
+            });
+        }
         RunbookLoader.collectConnectionProblems(List.of(host)).forEach(problems::add);
         // A runbook is refused only where it uses a variable, so that a recovery needs no key that it does not use.
         var locked = loaded.runbook().play().isPresent() ? Optional.<String>empty() : host.findLockedFile();

@@ -124,6 +124,11 @@ public final class EvaluatedKeywords implements TaskKeywords {
     }
 
     @Override
+    public boolean hasKeyword(String name) {
+        return task.findInherited(name).isPresent();
+    }
+
+    @Override
     public boolean mayReportChange() {
         return task.findConstantCondition("changed_when").orElse(true);
     }

@@ -39,8 +39,22 @@ public final class HostData {
     /** The user as whom Ansible would have gathered the facts, unless that is the user of the connection. */
     Optional<String> factUser = Optional.empty();
 
+    /** Returns the keyword {@code environment} with which Ansible would have gathered the facts. */
+    Supplier<Map<Object, Object>> factEnvironment = Map::of;
+
     HostData(InventoryHost host) {
         this.host = host;
+    }
+
+    /** Returns a copy without the variables that tasks have set or read from files. */
+    public HostData withoutTaskVariables() {
+        var copy = new HostData(host);
+        copy.addedVariables.putAll(addedVariables);
+        copy.playVariables.putAll(playVariables);
+        copy.moduleFacts.putAll(moduleFacts);
+        copy.facts = facts;
+        copy.factUser = factUser;
+        return copy;
     }
 
     public InventoryHost host() {
@@ -95,8 +109,17 @@ public final class HostData {
         });
     }
 
+    public void clearFacts() {
+        facts = Optional.empty();
+        moduleFacts.clear();
+    }
+
     public boolean hasGatheredFacts() {
         return facts.isPresent();
+    }
+
+    public void setFactEnvironment(Supplier<Map<Object, Object>> source) {
+        factEnvironment = source;
     }
 
     public void setFactUser(Optional<String> user) {

@@ -24,22 +24,35 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Ansible's lookup plugins, for {@code lookup}, {@code query} and {@code with_NAME}. They use only the controller. */
-record Lookups(TaskScope scope) {
+record Lookups(TaskScope scope, boolean isLoop) {
     Object createFunction(boolean wantsList) {
         return JinjaValue.Callable.of((positional, named) -> {
-            var options = new ModuleArguments(new HashMap<>(named), Set.of());
-            boolean isList = options.takeFlag("wantlist", wantsList);
-            var terms = Values.toList(Values.requireComplete(positional));
-            var result = tryRun(Values.toText(terms.removeFirst()), terms, options);
-            if (result.isEmpty()) {
-                return isList ? List.of() : JinjaValue.None.NONE;
+            try {
+                return call(positional, new ModuleArguments(new HashMap<>(named), Set.of()), wantsList);
+            } catch (JinjaException e) {
+                if (e.kind() != JinjaException.Kind.UNDEFINED) {
+                    throw e;
+                }
+                return new JinjaValue.Undefined(e);
             }
-            var found = result.get();
-            if (isList || (found.size() > 1 && !found.stream().allMatch(String.class::isInstance))) {
-                return found;
-            }
-            return found.size() == 1 ? found.getFirst() : found.isEmpty() ? found : joinTexts(found);
         });
+    }
+
+    private Object call(List<Object> positional, ModuleArguments options, boolean wantsList) {
+        boolean isList = options.takeFlag("wantlist", wantsList);
+        var terms = Values.toList(Values.requireComplete(positional));
+        if (terms.isEmpty()) {
+            throw JinjaException.invalid("a lookup needs the name of its plugin");
+        }
+        var result = tryRun(Values.toText(terms.removeFirst()), terms, options);
+        if (result.isEmpty()) {
+            return isList ? List.of() : JinjaValue.None.NONE;
+        }
+        var found = result.get();
+        if (isList || (found.size() > 1 && !found.stream().allMatch(String.class::isInstance))) {
+            return found;
+        }
+        return found.size() == 1 ? found.getFirst() : found.isEmpty() ? found : joinTexts(found);
     }
 
     private static String joinTexts(List<Object> texts) {
@@ -67,8 +80,8 @@ record Lookups(TaskScope scope) {
         var files = scope.sources.files();
         var fallback = options.take("default");
         var name = plugin.replaceFirst("^(ansible\\.builtin|community\\.general)\\.", "");
-        if (name.equals("first_found") && terms.isEmpty()) {
-            return run(name, List.of(Map.copyOf(options.values())), new ModuleArguments(new HashMap<>(), Set.of()));
+        if (name.equals("first_found")) {
+            return new FirstFoundLookup(scope, isLoop).find(terms, options);
         }
         if (name.equals("sequence")) {
             return SequenceLookup.generate(terms, options.values());
@@ -80,7 +93,7 @@ record Lookups(TaskScope scope) {
             return new RunTimeLookups(scope)
                     .generatePasswords(streamNames(terms).toList(), options);
         }
-        boolean skips = name.equals("first_found") && options.takeFlag("skip", false);
+        boolean stripsStart = name.equals("file") && options.takeFlag("lstrip", false);
         boolean strips = name.equals("file") && options.takeFlag("rstrip", true);
         Refusals.requireNoneLeft(options);
         if (name.equals("file") || name.equals("fileglob")) {
@@ -101,9 +114,10 @@ record Lookups(TaskScope scope) {
             }
             case "dict" ->
                 terms.stream().flatMap(term -> asMap(term).entrySet().stream()).map(Lookups::toItem);
-            case "nested", "cartesian" -> multiply(terms).stream();
+            case "cartesian" -> multiply(terms).stream();
+            case "nested" -> multiply(toLists(terms)).stream().map(row -> flatten(row, 1));
             case "together" -> {
-                var lists = terms.stream().map(Values::toList).toList();
+                var lists = toLists(terms);
                 yield IntStream.range(
                                 0, lists.stream().mapToInt(List::size).max().orElse(0))
                         .mapToObj(index -> lists.stream()
@@ -114,14 +128,17 @@ record Lookups(TaskScope scope) {
             case "subelements" -> listSubelements(terms).stream();
             case "env" -> streamNames(terms).map(variable -> readEnvironment(variable, fallback.orElse("")));
             case "vars" ->
-                streamNames(terms)
+                terms.stream()
+                        .map(Lookups::asName)
                         .map(scope::lookUp)
                         .map(value -> value instanceof JinjaValue.Undefined(var failure)
                                         && failure.position().isEmpty()
-                                ? fallback.orElse(value)
+                                ? fallback.filter(given -> given != JinjaValue.None.NONE)
+                                        .orElse(value)
                                 : value);
             case "varnames" ->
-                streamNames(terms)
+                terms.stream()
+                        .map(Lookups::asName)
                         .flatMap(pattern -> scope.listVariableNames().stream()
                                 .filter(PythonPattern.forText(pattern, "")
                                         .toJava()
@@ -133,6 +150,7 @@ record Lookups(TaskScope scope) {
                         .map(file -> SecretNames.note(
                                 file.replaceAll(".*/|(?<=\\w)\\.\\w+$", ""),
                                 files.readText(scope.locateFile("files", file))))
+                        .map(text -> stripsStart ? text.stripLeading() : text)
                         .map(text -> strips ? text.stripTrailing() : text);
             case "fileglob" ->
                 streamNames(terms)
@@ -143,7 +161,7 @@ record Lookups(TaskScope scope) {
                                 .stream());
             case "pipe" ->
                 new RunTimeLookups(scope).runCommands(streamNames(terms).toList()).stream();
-            case "first_found" -> findFirst(terms, skips).stream();
+
             default ->
                 throw Refusals.unsupported(
                         "the lookup " + plugin, "pass the value with -e, or register the result of a task");
@@ -190,6 +208,13 @@ record Lookups(TaskScope scope) {
         return flatten(terms, 1).stream().map(Values::toText);
     }
 
+    private static String asName(Object term) {
+        if (term instanceof String name) {
+            return name;
+        }
+        throw JinjaException.invalid("the name of a variable must be a string");
+    }
+
     private static Map<?, ?> asMap(Object value) {
         if (value instanceof Map<?, ?> map) {
             return map;
@@ -201,7 +226,7 @@ record Lookups(TaskScope scope) {
         return new TreeMap<>(Map.of("key", entry.getKey(), "value", entry.getValue()));
     }
 
-    private static List<Object> flatten(List<?> items, int levels) {
+    static List<Object> flatten(List<?> items, int levels) {
         var flat = new ArrayList<Object>();
         for (var value : items) {
             flat.addAll(value instanceof List<?> inner && levels > 0 ? flatten(inner, levels - 1) : List.of(value));
@@ -209,7 +234,14 @@ record Lookups(TaskScope scope) {
         return flat;
     }
 
-    private static List<List<Object>> multiply(List<Object> terms) {
+    private static List<List<Object>> toLists(List<Object> terms) {
+        if (terms.isEmpty()) {
+            throw JinjaException.invalid("the lookup needs at least one list");
+        }
+        return terms.stream().map(Values::toList).toList();
+    }
+
+    private static List<List<Object>> multiply(List<?> terms) {
         var lists = terms.stream().map(term -> flatten(List.of(term), 1)).toList();
         List<List<Object>> rows = Values.checkProduct(lists) ? List.of(List.of()) : List.of();
         for (var list : lists) {
@@ -221,11 +253,13 @@ record Lookups(TaskScope scope) {
     }
 
     private static List<Object> listSubelements(List<Object> terms) {
-        if (terms.size() < 2) {
+        if (terms.size() < 2 || terms.size() > 3) {
             throw JinjaException.invalid("subelements needs a list and a key");
         }
-        boolean skipsMissing =
-                terms.size() > 2 && Boolean.TRUE.equals(asMap(terms.get(2)).get("skip_missing"));
+        boolean skipsMissing = terms.size() > 2
+                && Optional.ofNullable(asMap(terms.get(2)).get("skip_missing"))
+                        .flatMap(ModuleArguments::parseBoolean)
+                        .orElse(false);
         var pairs = new ArrayList<Object>();
         if (isSkippedResult(terms.getFirst())) {
             return pairs;
@@ -235,18 +269,30 @@ record Lookups(TaskScope scope) {
                 continue;
             }
             var rest = new LinkedHashMap<Object, Object>(asMap(parent));
-            var key = Values.toText(terms.get(1));
-            if (key.contains(".")) {
-                throw JinjaException.unsupported("a nested key of subelements");
-            }
-            // As in Ansible, the parent loses the key.
-            var children = rest.remove(key);
-            if (children == null && !skipsMissing) {
-                throw JinjaException.invalid("an item has no key \"" + key + "\"");
-            }
-            Values.toList(children == null ? List.of() : children).forEach(child -> pairs.add(List.of(rest, child)));
+            removeChildren(rest, List.of(Values.toText(terms.get(1)).split("\\.", -1)), skipsMissing)
+                    .forEach(child -> pairs.add(List.of(rest, child)));
         }
         return pairs;
+    }
+
+    /** Returns the list at a path of keys. As in Ansible, the parent loses that list. */
+    private static List<?> removeChildren(Map<Object, Object> parent, List<String> keys, boolean skipsMissing) {
+        var key = keys.getFirst();
+        var value = parent.get(key);
+        if (keys.size() == 1 && value instanceof List<?> children) {
+            parent.remove(key);
+            return children;
+        }
+        if (keys.size() > 1 && value instanceof Map<?, ?> inner) {
+            var copy = new LinkedHashMap<Object, Object>(inner);
+            parent.put(key, copy);
+            return removeChildren(copy, keys.subList(1, keys.size()), skipsMissing);
+        }
+        if (skipsMissing && (value == null || keys.size() > 1)) {
+            return List.of();
+        }
+        throw JinjaException.invalid(
+                "an item has no " + (keys.size() == 1 ? "list" : "mapping") + " under the key \"" + key + "\"");
     }
 
     private static boolean isSkippedResult(Object value) {
@@ -275,44 +321,5 @@ record Lookups(TaskScope scope) {
                 .filter(matches -> !matches.isEmpty())
                 .limit(1)
                 .flatMap(List::stream);
-    }
-
-    private static List<String> splitNames(Object names, String separator) {
-        return streamNames(List.of(names))
-                .flatMap(text -> Stream.of(text.split(separator, -1)))
-                .toList();
-    }
-
-    private Optional<String> findFirst(List<Object> terms, boolean mayBeMissing) {
-        var candidates = new ArrayList<String>();
-        boolean skips = mayBeMissing;
-        for (var term : flatten(terms, Integer.MAX_VALUE)) {
-            var options = term instanceof Map<?, ?> map
-                    ? new HashMap<Object, Object>(map)
-                    : Map.<Object, Object>of("files", term);
-            skips |= ModuleArguments.parseBoolean(options.getOrDefault("skip", false))
-                    .orElse(false);
-            var directories = splitNames(options.getOrDefault("paths", List.of()), "[,:;]");
-            for (var directory : directories.isEmpty() ? List.of("") : directories) {
-                for (var file : splitNames(options.getOrDefault("files", List.of()), "[,;]")) {
-                    candidates.add(Path.of(directory).resolve(file).toString());
-                }
-            }
-        }
-        var module = scope.task().own().keys().contains("with_first_found")
-                ? scope.task().getModule()
-                : "";
-        var subdirectory = module.contains("template") ? "templates" : module.contains("var") ? "vars" : "files";
-        var found = candidates.stream()
-                .flatMap(file -> scope.findFile(subdirectory, file).or(() -> scope.findFile("tasks", file)).stream())
-                .map(Path::toString)
-                .findFirst();
-        if (found.isEmpty() && !skips) {
-            throw Refusals.create(
-                    "file-missing",
-                    "first_found has found none of " + candidates,
-                    "add one of the files, or set `skip: true`");
-        }
-        return found;
     }
 }

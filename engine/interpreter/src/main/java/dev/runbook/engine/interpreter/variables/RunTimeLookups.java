@@ -21,6 +21,9 @@ import java.util.Optional;
  */
 record RunTimeLookups(TaskScope scope) {
     private static final Path NO_FILE = Path.of("/dev/null");
+    /** The status after SIGXFSZ, with which the limit of the output ends a command. */
+    private static final int OUTPUT_TOO_LONG = 153;
+
     private static final String PIPE_OUTPUT = "the output of the lookup `pipe`";
     private static final String PASSWORD = "the value of the lookup `password`";
 
@@ -99,6 +102,10 @@ record RunTimeLookups(TaskScope scope) {
     }
 
     private static void requireSuccess(HostReader.ScriptOutput output, String subject, String hint) {
+        if (output.status() == OUTPUT_TOO_LONG) {
+            throw Refusals.create(
+                    "evaluation-limit", subject + " has more than 16 MiB of output", "write the output to a file");
+        }
         if (output.status() != 0) {
             throw Refusals.create(
                     "expression-failed",

@@ -1,11 +1,10 @@
 package dev.runbook.engine.interpreter.variables;
 
 import dev.runbook.api.module.ModuleArguments;
+import dev.runbook.engine.formats.text.SpellingSuggester;
 import dev.runbook.engine.formats.yaml.YamlValue;
-import dev.runbook.engine.formats.yaml.YamlValue.Mapping;
 import dev.runbook.engine.formats.yaml.YamlValue.MappingEntry;
 import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
-import dev.runbook.engine.formats.yaml.YamlValue.Sequence;
 import dev.runbook.engine.interpreter.model.Refusals;
 import dev.runbook.engine.interpreter.model.Task;
 import dev.runbook.engine.jinja.JinjaException;
@@ -27,6 +26,9 @@ import java.util.Set;
 public record TaskLoop(TaskScope scope) {
     private static final int MAX_LABEL_LENGTH = 60;
 
+    private static final List<String> CONTROLS =
+            List.of("loop_var", "index_var", "label", "pause", "extended", "extended_allitems", "break_when");
+
     /** The fields that can identify an item, in the order of preference. */
     private static final List<String> LABEL_FIELDS = List.of("name", "path", "dest", "key");
 
@@ -36,11 +38,14 @@ public record TaskLoop(TaskScope scope) {
 
     private static Optional<MappingEntry> findEntry(Task task) {
         return task.own().entries().stream()
-                // As in Ansible, `loop` without a value is no loop.
-                .filter(entry ->
-                        (entry.name().equals("loop") && task.find("loop").isPresent())
-                                || entry.name().startsWith("with_"))
+                .filter(entry -> isLoop(task, entry))
                 .findFirst();
+    }
+
+    /** As in Ansible, {@code loop} without a value is no loop. */
+    private static boolean isLoop(Task task, MappingEntry entry) {
+        return (entry.name().equals("loop") && task.find("loop").isPresent())
+                || entry.name().startsWith("with_");
     }
 
     private Optional<YamlValue> findControl(String key) {
@@ -59,48 +64,82 @@ public record TaskLoop(TaskScope scope) {
             items = listItems(entry);
             Values.checkItemCount("the loop", items.size());
         } catch (JinjaException e) {
-            // As in Ansible, a task that is skipped anyway may have an undefined list.
-            if (e.kind() == JinjaException.Kind.UNDEFINED && isSkippedWithoutItem()) {
-                return List.of();
-            }
             throw e.at(entry.key().position());
         }
-
         var variable = findControl("loop_var").map(scope::evaluateText).orElse("item");
+        var indexVariable = findControl("index_var").map(scope::evaluateText);
+        boolean isExtended = findFlag("extended").orElse(false);
+        boolean listsAllItems = findFlag("extended_allitems").orElse(true);
         var iterations = new ArrayList<Map<String, Object>>();
         for (int index = 0; index < items.size(); index++) {
-            long number = index;
-            long count = items.size();
             var locals = new HashMap<>(Map.of(variable, items.get(index), "ansible_loop_var", variable));
-            findControl("index_var").ifPresent(value -> locals.put(scope.evaluateText(value), number));
-            if (findControl("extended")
-                    .flatMap(scope::evaluateNow)
-                    .filter(Values::isTrue)
-                    .isPresent()) {
-                var loop = new HashMap<String, Object>(Map.of(
-                        "index0",
-                        number,
-                        "index",
-                        number + 1,
-                        "first",
-                        index == 0,
-                        "last",
-                        number == count - 1,
-                        "length",
-                        count,
-                        "revindex",
-                        count - number,
-                        "revindex0",
-                        count - number - 1,
-                        "allitems",
-                        items));
-                items.stream().skip(number + 1).findFirst().ifPresent(next -> loop.put("nextitem", next));
-                items.stream().limit(number).reduce((_, last) -> last).ifPresent(last -> loop.put("previtem", last));
-                locals.put("ansible_loop", loop);
+            if (indexVariable.isPresent()) {
+                locals.put(indexVariable.get(), (long) index);
+                locals.put("ansible_index_var", indexVariable.get());
+            }
+            if (isExtended) {
+                locals.put("ansible_loop", describePosition(items, index, listsAllItems));
             }
             iterations.add(locals);
         }
         return List.copyOf(iterations);
+    }
+
+    private Optional<Boolean> findFlag(String key) {
+        return findControl(key)
+                .flatMap(written -> scope.evaluateNow(written).map(value -> TaskScope.toFlag(value, written, key)));
+    }
+
+    private static Map<String, Object> describePosition(List<Object> items, int index, boolean listsAllItems) {
+        long count = items.size();
+        var loop = new HashMap<String, Object>(Map.of(
+                "index0",
+                (long) index,
+                "index",
+                index + 1L,
+                "first",
+                index == 0,
+                "last",
+                index == count - 1,
+                "length",
+                count,
+                "revindex",
+                count - index,
+                "revindex0",
+                count - index - 1));
+        if (listsAllItems) {
+            loop.put("allitems", items);
+        }
+        if (index + 1 < count) {
+            loop.put("nextitem", items.get(index + 1));
+        }
+        if (index > 0) {
+            loop.put("previtem", items.get(index - 1));
+        }
+        return loop;
+    }
+
+    /** Refuses the forms of a loop that Ansible rejects when it reads the task. */
+    public static void checkSyntax(Task task) {
+        var loops = task.own().entries().stream()
+                .filter(entry -> isLoop(task, entry))
+                .toList();
+        if (loops.size() > 1
+                || (loops.size() == 1 && task.find(loops.getFirst().name()).isEmpty())) {
+            throw Refusals.create("wrong-value", "a task can have only one loop, which needs a value", "")
+                    .at(loops.getLast().key().position());
+        }
+        for (var entry : task.find("loop_control")
+                .map(value -> Task.asMapping(value, "loop_control").entries())
+                .orElse(List.of())) {
+            if (!CONTROLS.contains(entry.name())) {
+                throw Refusals.create(
+                                "wrong-value",
+                                "loop_control cannot have the key " + entry.name(),
+                                SpellingSuggester.buildHint(entry.name(), CONTROLS))
+                        .at(entry.key().position());
+            }
+        }
     }
 
     public Duration getPause() {
@@ -119,7 +158,8 @@ public record TaskLoop(TaskScope scope) {
         return locals;
     }
 
-    private boolean isSkippedWithoutItem() {
+    /** Returns whether the conditions are false for any item. As in Ansible, such a task may have an undefined list. */
+    public boolean isSkippedWithoutItem() {
         try {
             return !scope.holds(scope.task().listInherited("when"));
         } catch (JinjaException needsItem) {
@@ -134,8 +174,9 @@ public record TaskLoop(TaskScope scope) {
         if (results.isPresent()) {
             return results.get();
         }
-        var value =
-                plugin.equals("first_found") ? evaluateCandidates(written).orElse(List.of()) : scope.evaluate(written);
+        var value = plugin.equals("first_found")
+                ? scope.evaluateDefinedParts(written).orElse(List.of())
+                : scope.evaluate(written);
 
         if (plugin.equals("loop")) {
             if (!(value instanceof List<?>)) {
@@ -147,7 +188,8 @@ public record TaskLoop(TaskScope scope) {
             return Values.toList(value);
         }
         var terms = value instanceof List<?> ? Values.toList(value) : List.of(value);
-        return new Lookups(scope).run(plugin, terms, new ModuleArguments(new HashMap<>(), Set.of()));
+        return new Lookups(scope, /* isLoop= */ true)
+                .run(plugin, terms, new ModuleArguments(new HashMap<>(), Set.of()));
     }
 
     /** Returns the items of {@code NAME.results} in a forecast. Evaluating that template would read their unknown fields. */
@@ -164,32 +206,6 @@ public record TaskLoop(TaskScope scope) {
             return Optional.of(List.copyOf(items));
         }
         return Optional.empty();
-    }
-
-    /** Ansible leaves out the candidates of first_found that use an undefined variable. */
-    private Optional<Object> evaluateCandidates(YamlValue value) {
-        try {
-            return Optional.of(
-                    switch (value) {
-                        case Sequence list ->
-                            list.items().stream()
-                                    .flatMap(item -> evaluateCandidates(item).stream())
-                                    .toList();
-                        case Mapping mapping -> {
-                            var options = new HashMap<String, Object>();
-                            mapping.entries()
-                                    .forEach(entry -> evaluateCandidates(entry.value())
-                                            .ifPresent(found -> options.put(entry.name(), found)));
-                            yield options;
-                        }
-                        case Scalar _ -> scope.evaluate(value);
-                    });
-        } catch (JinjaException e) {
-            if (e.kind() != JinjaException.Kind.UNDEFINED) {
-                throw e;
-            }
-            return Optional.empty();
-        }
     }
 
     /** Returns the value of {@code name}, or its source if that cannot be evaluated. */

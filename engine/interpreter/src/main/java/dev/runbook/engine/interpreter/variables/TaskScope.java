@@ -52,7 +52,10 @@ public final class TaskScope {
 
     /** Reading these variables must not gather facts, which can end a stage. */
     private static final Pattern NOT_A_FACT =
-            Pattern.compile("ansible_(become\\w*|host|port|user|failed_task|failed_result)");
+            Pattern.compile("ansible_(become\\w*|(ssh_)?host|port|user|connection|failed_task|failed_result)");
+
+    /** Such a file overrides the variables of {@code add_host}. */
+    private static final Pattern HOST_VARS_FILE = Pattern.compile("(^|/)host_vars/");
 
     private static final Pattern PARTIAL_RESULT =
             Pattern.compile("(?<![^\\s\"'{,])" + LazyMap.UNAVAILABLE_KEYS + "[\"']?[:=]");
@@ -76,6 +79,8 @@ public final class TaskScope {
     private final HostVariables variables;
     private @Nullable EvaluatedKeywords keywords;
     private boolean usesPlaceholders;
+    private boolean isEntryOfHostvars;
+    private boolean isInDelegateKeyword;
 
     /**
      * The task for which a lookup may run a command or write a file, or empty if no lookup may do so. It differs from
@@ -196,6 +201,7 @@ public final class TaskScope {
         all.putAll(added);
         var scope = new TaskScope(sources, play, members, task, state, all);
         scope.usesPlaceholders = usesPlaceholders;
+        scope.isInDelegateKeyword = isInDelegateKeyword;
         scope.origin = origin;
         return scope;
     }
@@ -250,7 +256,11 @@ public final class TaskScope {
     }
 
     private Optional<Object> find(String name) {
-        var value = findSpecial(name);
+        // As in Ansible, only the variables of a loop override those that describe the run.
+        var value = locals.containsKey(name) ? Optional.empty() : findSpecial(name);
+        if (value.isEmpty() && name.equals("groups") && task.source().isEmpty() && !locals.containsKey(name)) {
+            return value;
+        }
         if (value.isEmpty()) {
             value = findIn(upper, name);
         }
@@ -263,10 +273,17 @@ public final class TaskScope {
         if (value.isEmpty()) {
             value = findFact(name);
         }
-        if (value.isEmpty()) {
+        var declared = state.host.vars().get(name);
+        if (value.isEmpty()
+                && (declared == null
+                        || !HOST_VARS_FILE.matcher(declared.position().file()).find())) {
             value = findIn(List.of(state.addedVariables), name);
         }
-        if (value.isPresent() || state.host.vars().containsKey(name)) {
+        if (value.isPresent()) {
+            return value;
+        }
+        if (declared != null) {
+            sources.inventory().requireVisible(name, declared);
             return value;
         }
         value = findIn(defaults, name);
@@ -344,10 +361,35 @@ public final class TaskScope {
         // The inventory's own settings need no facts.
         return state.facts.isPresent()
                         && !state.host.vars().containsKey(name)
-                        && findFallback(name).isEmpty()
                         && !NOT_A_FACT.matcher(name).matches()
-                ? findGatheredFact(fact).map(value -> markIncomplete(name, value))
+                        && findFallback(name).isEmpty()
+                ? findGatheredFact(fact)
+                        .map(value -> markIncomplete(name, fact.equals("env") ? addEnvironment(value) : value))
                 : Optional.empty();
+    }
+
+    private Object addEnvironment(Object gathered) {
+        var all = new LinkedHashMap<Object, Object>((Map<?, ?>) gathered);
+        all.putAll(state.factEnvironment.get());
+        return all;
+    }
+
+    /** Evaluates {@code environment} for fact gathering, which leaves out the variables that need the fact {@code env}. */
+    public Map<Object, Object> evaluateEnvironmentWithoutFacts() {
+        var missing = JinjaValue.Undefined.ofVariable("ansible_env");
+        var scope =
+                with(Map.of("ansible_env", missing, "ansible_facts", missing)).withoutRunTimeLookups();
+        var all = new LinkedHashMap<Object, Object>();
+        for (var written : task.listInherited("environment")) {
+            for (var part :
+                    Lookups.flatten(scope.evaluateDefinedParts(written).stream().toList(), 1)) {
+                if (part instanceof Map<?, ?> entries) {
+                    entries.forEach((name, value) ->
+                            all.put(name, value instanceof JinjaValue.Secret ? value : Values.toText(value)));
+                }
+            }
+        }
+        return all;
     }
 
     private Optional<Object> findGatheredFact(String name) {
@@ -394,7 +436,10 @@ public final class TaskScope {
         Object value = switch (name) {
             case "omit" -> OMIT;
             case "ansible_facts" ->
-                new LazyMap(state.facts.isPresent() ? List.of("system") : List.of(), this::lookUpFact, this::lookUpFact)
+                new LazyMap(
+                                state.facts.isPresent() ? List.of("system") : state.moduleFacts.keySet(),
+                                this::lookUpFact,
+                                this::lookUpFact)
                         .withIncompleteKeys("the facts");
             case "vars" -> view(this);
             case "groups" -> sources.inventory().findUncertainGroups().orElse(null);
@@ -426,25 +471,37 @@ public final class TaskScope {
                 Stream.concat(play.privateRoles().stream(), play.roles().stream())
                         .map(Role::name)
                         .toList();
-            case "role_path" ->
-                orUndefined(name, role.map(each -> each.directory().toString()));
-            case "role_name" -> orUndefined(name, role.map(Role::nameWithoutCollection));
-            case "ansible_role_name" -> orUndefined(name, role.map(Role::name));
+            case "ansible_dependent_role_names" ->
+                listRoleNames(each ->
+                        each.dependencies().stream().flatMap(dependency -> dependency.listWithDependencies().stream()));
+            case "ansible_role_names" -> listRoleNames(each -> each.listWithDependencies().stream());
+            case "role_path" -> role.map(each -> each.directory().toString()).orElse(null);
+            case "role_name" -> role.map(Role::nameWithoutCollection).orElse(null);
+            case "ansible_role_name" -> role.map(Role::name).orElse(null);
             case "ansible_collection_name" ->
-                role.flatMap(Role::findCollection).map(Object.class::cast).orElse(JinjaValue.None.NONE);
+                role.isEmpty()
+                        ? null
+                        : role.get().findCollection().map(Object.class::cast).orElse(JinjaValue.None.NONE);
             case "ansible_parent_role_names", "ansible_parent_role_paths" ->
-                orUndefined(
-                        name,
-                        Optional.of(task.roles().reversed().stream()
-                                        .skip(1)
-                                        .map(each -> name.endsWith("names")
-                                                ? each.name()
-                                                : each.directory().toString())
-                                        .toList())
-                                .filter(list -> !list.isEmpty()));
+                task.roles().size() < 2
+                        ? null
+                        : task.roles().reversed().stream()
+                                .skip(1)
+                                .map(each -> name.endsWith("names")
+                                        ? each.name()
+                                        : each.directory().toString())
+                                .toList();
             default -> null;
         };
         return Optional.ofNullable(value);
+    }
+
+    private List<String> listRoleNames(Function<Role, Stream<Role>> selection) {
+        return Stream.concat(play.privateRoles().stream(), play.roles().stream())
+                .flatMap(selection)
+                .map(Role::name)
+                .distinct()
+                .toList();
     }
 
     /** Returns the values that apply unless the user has defined the name. */
@@ -453,14 +510,72 @@ public final class TaskScope {
                 switch (name) {
                     case "inputs", "run", "steps" -> findNamespace(name).orElse(null);
                     case ControllerReads.VARIABLE -> new ControllerReads(this, Optional.empty());
-                    case "lookup", "query", "q" -> new Lookups(this).createFunction(!name.equals("lookup"));
-                    case "ansible_failed_task", "ansible_failed_result" -> orUndefined(name, Optional.empty());
+                    case "lookup", "query", "q" ->
+                        new Lookups(this, /* isLoop= */ false).createFunction(!name.equals("lookup"));
+                    case "ansible_failed_task",
+                            "ansible_failed_result",
+                            "role_path",
+                            "role_name",
+                            "ansible_role_name",
+                            "ansible_collection_name",
+                            "ansible_parent_role_names",
+                            "ansible_parent_role_paths",
+                            "ansible_loop",
+                            "ansible_loop_var",
+                            "ansible_index_var" -> JinjaValue.Undefined.ofVariable(name);
                     case "ansible_managed" -> sources.files().getManagedComment();
-                    case "ansible_user" ->
-                        sources.files().findSetting("remote_user").orElse(null);
-                    case "ansible_connection" -> state.host.isImplicitLocalhost() ? "local" : "ssh";
+                    case "ansible_host", "ansible_ssh_host", "ansible_port", "ansible_user", "ansible_connection" ->
+                        findConnectionSetting(name).orElse(null);
                     default -> isUndefinedInAnsible(name) ? JinjaValue.Undefined.ofVariable(name) : null;
                 });
+    }
+
+    /**
+     * Returns a setting that the inventory does not give the host. Ansible supplies it only to a task, and takes it from the
+     * connection of that task, which may be that of a delegate.
+     */
+    private Optional<Object> findConnectionSetting(String name) {
+        if (name.equals("ansible_connection") && state.host.isImplicitLocalhost()) {
+            return Optional.of("local");
+        }
+        if (isEntryOfHostvars) {
+            return Optional.of(JinjaValue.Undefined.ofVariable(name));
+        }
+        var target = findDelegateName().orElse(state.name());
+        var host = target.equals(state.name())
+                ? Optional.of(state.host)
+                : sources.inventory().current().findHost(target);
+        var setting = name.replace("_ssh", "");
+        if (host.filter(found -> found.vars().containsKey(setting)).isPresent()
+                && LazyMap.lookUp(viewHosts(), target) instanceof Map<?, ?> settings) {
+            return Optional.of(LazyMap.lookUp(settings, setting));
+        }
+        return switch (setting) {
+            case "ansible_host" -> Optional.of(target);
+            case "ansible_user" -> sources.files().findSetting("remote_user").map(Object.class::cast);
+            case "ansible_connection" ->
+                Optional.of(host.filter(InventoryHost::isImplicitLocalhost).isPresent() ? "local" : "ssh");
+            default -> Optional.empty();
+        };
+    }
+
+    private Optional<String> findDelegateName() {
+        if (isInDelegateKeyword
+                || task.source().isPresent()
+                || task.findInherited("delegate_to").isEmpty()) {
+            return Optional.empty();
+        }
+        var scope = with(Map.of());
+        scope.isInDelegateKeyword = true;
+        try {
+            return scope.findKeyword("delegate_to").map(Values::toText).filter(name -> !name.isEmpty());
+        } catch (JinjaException e) {
+            // The list of a loop is evaluated before the item that names the delegate.
+            if (e.kind() == JinjaException.Kind.UNDEFINED) {
+                return Optional.empty();
+            }
+            throw e;
+        }
     }
 
     /** Returns whether Ansible, which may define the name in other runs, is known not to define it in this one. */
@@ -499,7 +614,7 @@ public final class TaskScope {
     }
 
     /** Returns {@code hostvars}, whose entries have neither the variables of the play nor those of its roles. */
-    private Object viewHosts() {
+    private LazyMap viewHosts() {
         var empty = Mapping.empty(play.keys().position());
         var outside = new Play(empty, play.directory());
         var root = Task.ofPlay(empty);
@@ -512,6 +627,10 @@ public final class TaskScope {
                             var scope =
                                     new TaskScope(sources, outside, members, root, inventory.getData(host), Map.of());
                             scope.origin = origin;
+                            // A runbook has the address of every host.
+                            scope.isEntryOfHostvars = task.source().isEmpty()
+                                    && (isEntryOfHostvars
+                                            || !play.keys().entries().isEmpty());
                             return view(scope);
                         })));
     }
@@ -565,6 +684,33 @@ public final class TaskScope {
         }
     }
 
+    /** Like {@link #evaluate}, but leaves out the undefined parts. Returns empty if the whole value is undefined. */
+    Optional<Object> evaluateDefinedParts(YamlValue value) {
+        try {
+            return removeUndefined(variables.evaluate(value))
+                    .map(Values::requireComplete)
+                    .map(TaskScope::removeOmitted);
+        } catch (JinjaException e) {
+            throw e.at(value.position());
+        }
+    }
+
+    private static Optional<Object> removeUndefined(Object value) {
+        return switch (value) {
+            case JinjaValue.Undefined _ -> Optional.empty();
+            case List<?> items ->
+                Optional.of(items.stream()
+                        .flatMap(item -> removeUndefined(item).stream())
+                        .toList());
+            case Map<?, ?> map -> {
+                var kept = new LinkedHashMap<Object, Object>();
+                map.forEach((key, item) -> removeUndefined(item).ifPresent(defined -> kept.put(key, defined)));
+                yield Optional.of(kept);
+            }
+            default -> Optional.of(value);
+        };
+    }
+
     private static Object removeOmitted(Object value) {
         return switch (value) {
             case List<?> items ->
@@ -607,27 +753,47 @@ public final class TaskScope {
         return evaluateNow(value).map(Values::toText).orElse("");
     }
 
+    /** Evaluates a keyword. As in Ansible, {@code omit} leaves the value of the enclosing block or play in place. */
     public Optional<Object> findKeyword(String key) {
-        var written = task.findInherited(key);
-        return written.isEmpty() ? Optional.empty() : evaluateNow(written.get());
+        for (var written : task.listInherited(key).reversed()) {
+            try {
+                var value = evaluate(written);
+                if (!OMIT.equals(value)) {
+                    return Optional.of(value).filter(result -> result != JinjaValue.None.NONE);
+                }
+            } catch (MissingValueException e) {
+                if (!usesPlaceholders) {
+                    throw e;
+                }
+                break;
+            }
+        }
+        return Optional.empty();
     }
 
     public Optional<Boolean> findFlag(String key) {
         return findKeyword(key)
-                .map(value -> ModuleArguments.parseBoolean(value)
-                        .orElseThrow(() -> Refusals.invalid(
-                                task.findInherited(key).orElseThrow(), key + " must be true or false")));
+                .map(value -> toFlag(value, task.findInherited(key).orElseThrow(), key));
+    }
+
+    static boolean toFlag(Object value, YamlValue written, String key) {
+        return ModuleArguments.parseBoolean(value)
+                .orElseThrow(() -> Refusals.invalid(written, key + " must be true or false"));
     }
 
     /** Evaluates {@code no_log} and {@code diff}. A value that is invalid or not yet known hides what the keyword can hide. */
     public Concealment findConcealment() {
-        try {
-            if (mayHaveFlag("no_log", true)) {
-                return Concealment.ALL_VALUES;
-            }
-            return mayHaveFlag("diff", false) ? Concealment.FILE_CONTENT : Concealment.NONE;
-        } catch (JinjaException invalid) {
+        if (mayHide("no_log", true)) {
             return Concealment.ALL_VALUES;
+        }
+        return mayHide("diff", false) ? Concealment.FILE_CONTENT : Concealment.NONE;
+    }
+
+    private boolean mayHide(String keyword, boolean value) {
+        try {
+            return mayHaveFlag(keyword, value);
+        } catch (JinjaException invalid) {
+            return true;
         }
     }
 
@@ -707,33 +873,61 @@ public final class TaskScope {
 
     /** Returns the arguments of the task's module as YAML, or as values if a template has supplied all of them. */
     public Map<String, Object> readArguments() {
-        var module = task.getModule();
         var form = sources.modules().getSyntax(task).text();
         var arguments = new LinkedHashMap<String, Object>();
-        task.listInherited("module_defaults")
-                .forEach(value -> Task.readVariables(Optional.of(value)).forEach((name, values) -> {
-                    if (name.replaceFirst(".*\\.", "").equals(module)) {
-                        // As in Ansible, an inner entry replaces the outer one.
-                        arguments.clear();
-                        arguments.putAll(Task.readVariables(Optional.of((YamlValue) values)));
-                    }
-                }));
-        task.find("args").ifPresent(value -> {
-            if (!(evaluate(value) instanceof Map<?, ?> map)) {
-                throw Refusals.invalid(value, "args must be a mapping");
-            }
-            map.forEach((name, argument) -> arguments.put(name.toString(), argument));
-        });
+        task.find("args").ifPresent(value -> arguments.putAll(evaluateMapping(value, "args")));
         arguments.putAll(FreeForm.parse(task.getCall().value(), form == ModuleSyntax.Text.COMMAND_LINE));
         if (arguments.get(ModuleSyntax.FREE_FORM) instanceof YamlValue.Scalar text
                 && text.isTemplate()
                 && form == ModuleSyntax.Text.ARGUMENTS
                 && evaluate(text) instanceof Map<?, ?> map) {
-            // One expression supplies the arguments, as in `args`.
+            // One expression supplies the arguments. It overrides only another expression under `args`.
             arguments.remove(ModuleSyntax.FREE_FORM);
-            map.forEach((name, argument) -> arguments.put(name.toString(), argument));
+            boolean hasWrittenArgs = task.find("args").orElse(null) instanceof Mapping;
+            map.forEach((name, argument) -> arguments.merge(
+                    name.toString(),
+                    argument,
+                    (old, _) -> hasWrittenArgs || old instanceof YamlValue ? old : argument));
         }
+        readModuleDefaults().forEach(arguments::putIfAbsent);
         return arguments;
+    }
+
+    private Map<String, Object> evaluateMapping(YamlValue value, String noun) {
+        if (!(evaluate(value) instanceof Map<?, ?> map)) {
+            throw Refusals.invalid(value, noun + " must be a mapping");
+        }
+        var entries = new LinkedHashMap<String, Object>();
+        map.forEach((name, entry) -> entries.put(name.toString(), entry));
+        return entries;
+    }
+
+    /** Returns the innermost entry of {@code module_defaults} for the task's module, which replaces the outer ones. */
+    private Map<String, Object> readModuleDefaults() {
+        var module = task.getModule();
+        Map<String, Object> found = Map.of();
+        for (var written : task.listInherited("module_defaults")) {
+            for (var part : Task.listItems(Optional.of(written))) {
+                for (var entry : Task.asMapping(part, "module_defaults").entries()) {
+                    var name = entry.name().replaceFirst(".*\\.", "");
+                    if (name.equals(module)) {
+                        found = entry.value() instanceof Scalar text && text.isTemplate()
+                                ? evaluateMapping(text, "the defaults of a module")
+                                : Task.readVariables(Optional.of(entry.value()));
+                    } else if ((module + ">" + name)
+                            .matches(
+                                    "package>(apt|dnf5?|yum)|service>systemd(_service)?|(ping|debug)>(group/)?testgroup")) {
+                        // Ansible applies the defaults of the module that it selects for the host, and those of its
+                        // only group.
+                        throw Refusals.unsupported(
+                                        "applying the module_defaults of " + name + " to " + module,
+                                        "list the defaults under " + module)
+                                .at(entry.key().position());
+                    }
+                }
+            }
+        }
+        return found;
     }
 
     /** Evaluates one argument. Returns empty for {@code omit}. */

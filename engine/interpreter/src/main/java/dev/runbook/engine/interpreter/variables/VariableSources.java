@@ -8,6 +8,7 @@ import dev.runbook.engine.interpreter.playbook.PlaybookFiles;
 import dev.runbook.engine.interpreter.stage.HostReader;
 import dev.runbook.engine.interpreter.stage.HostReads;
 import dev.runbook.engine.interpreter.stage.Stages;
+import dev.runbook.engine.jinja.JinjaValue;
 import dev.runbook.engine.language.RunbookLoadResult;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import java.util.Map;
@@ -40,6 +41,13 @@ public record VariableSources(
 
     /** Returns the variables that are known before any host is selected, for static imports. */
     public TaskScope createStaticScope(Play play, PlayMembers members, Task task) {
-        return createScope(play, members, task, new HostData(InventoryHost.IMPLICIT_LOCALHOST), Map.of());
+        var noHost = new HostData(InventoryHost.IMPLICIT_LOCALHOST);
+        noHost.setPlayVariables(play.fileVariables());
+        return createScope(
+                play,
+                members,
+                task,
+                noHost,
+                Map.of("inventory_hostname", JinjaValue.Undefined.ofVariable("inventory_hostname")));
     }
 }

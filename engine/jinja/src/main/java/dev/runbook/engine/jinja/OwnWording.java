@@ -1,0 +1,60 @@
+package dev.runbook.engine.jinja;
+
+import com.google.common.collect.MapMaker;
+import dev.runbook.api.model.Problem;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Tracks the failure messages that have other words than in Ansible. A template may print such a message, and may find a
+ * text in it. If it does not find the text, Ansible's message might still have it, so the evaluation is refused.
+ */
+public final class OwnWording {
+    /** Weak keys are compared by identity, so an equal text from another source is not affected. */
+    private static final Set<String> MESSAGES =
+            Collections.newSetFromMap(new MapMaker().weakKeys().makeMap());
+
+    private static final Set<String> SEARCHES =
+            Members.parseNames("match search regex regex_search regex_findall startswith endswith find rfind");
+
+    private static final Set<Object> NOT_FOUND = Set.of(false, Values.NONE, List.of(), -1L);
+
+    private OwnWording() {}
+
+    /** Returns a copy of a message that is tracked. */
+    public static String mark(String message) {
+        var copy = String.valueOf(message.toCharArray());
+        if (!copy.isEmpty()) {
+            MESSAGES.add(copy);
+        }
+        return copy;
+    }
+
+    /** Returns the result of a filter, a test or a method. A text that derives from such a message is tracked too. */
+    static Object check(String operation, Object input, Object result) {
+        // A search in a whole result also searches its message.
+        var subject = SEARCHES.contains(operation) && input instanceof Map<?, ?> fields ? fields.get("msg") : input;
+        if (!(subject instanceof String text) || !MESSAGES.contains(text)) {
+            return result;
+        }
+        if (SEARCHES.contains(operation)) {
+            requireMatch(text, !NOT_FOUND.contains(result));
+        }
+        return result instanceof String derived ? mark(derived) : result;
+    }
+
+    /** Returns the outcome of a comparison with a text, unless that outcome may be another one in Ansible. */
+    static boolean requireMatch(String text, boolean matches) {
+        if (!matches && MESSAGES.contains(text)) {
+            throw JinjaException.of(
+                    JinjaException.Kind.UNSUPPORTED,
+                    Problem.onCommandLine(
+                            "ansible-construct",
+                            "the message of this failure lacks the text, but Ansible has other words and may have it",
+                            "test `failed`, `rc`, `stderr` or `status` instead"));
+        }
+        return matches;
+    }
+}
