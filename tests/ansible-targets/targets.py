@@ -1,27 +1,39 @@
-"""The parts of ./run: instruments the interpreter, runs one target inside a container, and counts the assertions."""
+"""The parts of ./run: instruments the interpreter, runs targets inside a container, and counts the assertions."""
 import collections
 import json
 import os
 import re
 import shutil
-import subprocess
 import sys
 from pathlib import Path
 
 import yaml
 
-# A refusal rejects a whole playbook. With these two additions it only skips its task, and every task reports its outcome.
+import programs
+import sections
+
+SOURCE = "/source/test/integration/targets"
+
+# A refusal rejects a whole playbook. With the first two additions it only skips its task, and every task reports its
+# outcome. The third makes every host a shell in the container with a journal of its own, as if it were another machine.
 PROBES = {
-    "model/ProblemLog": ("void report(Problem problem) {", """
-        if (problem.isError()) {
+    "interpreter/model/ProblemLog": ("void report(Problem problem) {", """
+        if (problem.isError() && Boolean.getBoolean("probes")) {
             System.err.println("\\nTRACE refused " + problem.summary().replace('\\n', ' ') + " " + problem.where());
             return;
         }"""),
-    "run/TaskRun": ("void publish(HostState receiver) {", """
-        for (var item : sources.stages().isForecast() ? List.<ItemRun>of() : items) {
+    "interpreter/run/TaskRun": ("void publish(HostState receiver) {", """
+        for (var item : sources.stages().isForecast() || !Boolean.getBoolean("probes") ? List.<ItemRun>of() : items) {
             var status = item.isSkipped() ? "skipped" : item.result.hasFailed ? "failed" : item.findCall().isEmpty() ? "refused" : "ok";
             var message = item.result.hasFailed ? String.valueOf(item.result.get().get("msg")) : "";
             System.err.println("\\nTRACE " + status + " " + task.describe() + " " + message.replace('\\n', ' '));
+        }"""),
+    "controller/hosts/DefaultHostConnector": ("for (var host : hosts) {", """
+        if (!host.isImplicitLocalhost()) {
+            var own = new NodeFactory(ssh, pool, withRunDirectory("/var/lib/runbook/" + Math.abs(host.name().hashCode())).shell());
+            nodes.put(host.name(), own.createNode(host.name(), new HostConnectionConfig.LocalConnection(
+                new HostConnectionConfig.PrivilegeEscalation.NoPrivilegeEscalation())));
+            continue;
         }"""),
 }
 
@@ -33,6 +45,9 @@ PLAYBOOKS = {
     "pause": ["test-pause.yml"],
     "set_fact": ["set_fact.yml"],
 }
+
+# These scripts only run their target as a role.
+ROLES = {"filter_core", "filter_mathstuff", "include_vars", "lookup_password", "raw", "template", "test_core", "unarchive"}
 
 # The variables that ansible-test and the setup roles would supply.
 INVENTORY = """
@@ -63,7 +78,7 @@ NOT_RUN = r"copy/tasks/no_log\.yml"
 
 def instrument(root, output):
     for name, (anchor, addition) in PROBES.items():
-        text = Path(root, f"engine/interpreter/src/main/java/dev/runbook/engine/interpreter/{name}.java").read_text()
+        text = Path(root, f"engine/{name.split('/')[0]}/src/main/java/dev/runbook/engine/{name}.java").read_text()
         if text.count(anchor) != 1:
             sys.exit(f"{name}.java has changed, so update PROBES")
         Path(output, f"{Path(name).name}.java").write_text(text.replace(anchor, anchor + addition))
@@ -83,11 +98,11 @@ def rewrite(tasks, file, index, keeps, section="tasks"):
     for task in tasks.value:
         keys = read_keys(task)
         position = f"{file}:{task.start_mark.line + 1}"
-        sections = keys.keys() & {"tasks", "block", "rescue", "always"}
-        for name in sections:
+        parts = keys.keys() & {"tasks", "block", "rescue", "always"}
+        for name in parts:
             inner = "guarded" if name == "block" and "rescue" in keys else name if name == "always" else section
             rewrite(keys[name], file, index, keeps, inner)
-        if sections or any(re.fullmatch("hosts|meta|(import|include)_(tasks|role)", key) for key in keys):
+        if parts or any(re.fullmatch("hosts|meta|(import|include)_(tasks|role)", key) for key in keys):
             rewritten.append(task)
             continue
         may_fail = "ignore_errors" in keys or section == "guarded"
@@ -110,9 +125,10 @@ def rewrite(tasks, file, index, keeps, section="tasks"):
 def prepare(target, keeps):
     """Copies a target with the tasks that `keeps` selects by name. Returns the arguments for the playbook and the inventory."""
     directory = Path("/work/roles", target)
-    shutil.copytree(f"/source/{target}", directory, symlinks=True)
-    os.mkdir("/work/output")
-    os.mkdir("/work/tmp")
+    shutil.rmtree("/work/host_vars", ignore_errors=True)
+    shutil.copytree(f"{SOURCE}/{target}", directory, symlinks=True)
+    if (directory / "host_vars").exists():
+        shutil.copytree(directory / "host_vars", "/work/host_vars")
     for dependencies in list(directory.glob("**/meta/main.yml")):
         dependencies.unlink()
     playbook, *inventory = [directory / name for name in PLAYBOOKS.get(target, ["/work/site.yml"])]
@@ -132,23 +148,23 @@ def prepare(target, keeps):
     return [playbook, "-i", *(inventory or ["/work/hosts.yml"])]
 
 
-def observe(ansible, target):
+def observe(target):
     arguments = prepare(target, lambda name: re.match(f"{OBSERVED}|{OBSERVED_SETUP}", name))
-    execute([ansible, *arguments], f"{target}.ansible")
+    programs.run_ansible(arguments, f"/output/{target}.ansible.log")
 
 
-def run(root, target):
-    arguments = prepare(target, lambda name: not re.match(f"{OBSERVED}|{NOT_RUN}", name))
-    built = f"{root}/src/target"
-    command = ["/jdk/bin/java", f"@{built}/java.options", "-XX:TieredStopAtLevel=1", "-cp", f"/output/classes:{built}/runbook.jar"]
-    execute([*command, "dev.runbook.cli.Main", "apply", "-y", *arguments], target)
-
-
-def execute(command, name):
-    environment = os.environ | {"LC_ALL": "C.UTF-8", "OUTPUT_DIR": "/work/output", "XDG_STATE_HOME": "/state"}
-    with open(f"/output/{name}.log", "w") as log:
-        status = subprocess.call(command, cwd="/work", env=environment, stdout=log, stderr=log)
-    print(f"{name}: status {status}", file=sys.stderr)
+def run(*targets):
+    for target, _, selection in (each.partition(":") for each in targets):
+        for directory in "/work/output", "/work/tmp":
+            shutil.rmtree(directory, ignore_errors=True)
+            os.mkdir(directory)
+        if Path(SOURCE, target, "runme.sh").exists() and target not in ROLES | PLAYBOOKS.keys():
+            sections.run(target, selection)
+        else:
+            arguments = prepare(target, lambda name: not re.match(f"{OBSERVED}|{NOT_RUN}", name))
+            environment = programs.ENVIRONMENT | {"ANSIBLE_ROLES_PATH": SOURCE}
+            programs.run_runbook(arguments, f"/output/{target}.log", environment=environment, probes=True)
+        print(target, file=sys.stderr)
 
 
 def list_removed(index, file):
@@ -201,8 +217,8 @@ def judge(index, log):
 
 
 def score(output):
-    columns = ["passed", "refused", "false", "skipped", "unreached", "removed"]
-    print(f"{'target':14}", *(f"{column:>9}" for column in columns))
+    columns = ["passed", "refused", "false", "skipped", "unreached", "lacking", "removed"]
+    print(f"{'target':28}", *(f"{column:>9}" for column in columns))
     total = collections.Counter()
     tasks = {}
     with open(f"{output}/causes.txt", "w") as causes:
@@ -210,18 +226,25 @@ def score(output):
             index = json.loads(file.read_text())
             verdicts = judge(index, file.with_suffix(".log").read_text())
             verdicts |= dict.fromkeys(list_removed(index, file.with_suffix(".ansible.log")), ("removed", ""))
+            for name, (verdict, cause) in verdicts.items():
+                if "ansible_failed_task.name" in index[name]["text"]:
+                    # rewrite() has renamed the task.
+                    verdicts[name] = ("removed", "")
+                elif verdict == "refused" and sections.needs_plugin(cause, file.stem):
+                    verdicts[name] = ("lacking", cause)
             counts = collections.Counter(verdict for verdict, _ in verdicts.values())
             total += counts
-            print(f"{file.stem:14}", *(f"{counts[column]:9}" for column in columns))
+            print(f"{file.stem:28}", *(f"{counts[column]:9}" for column in columns))
             for name, (verdict, cause) in verdicts.items():
-                if verdict != "removed":
+                if verdict not in ("lacking", "removed"):
                     tasks.setdefault(name.rpartition("/")[0], []).append(verdict == "passed")
                 if verdict not in ("passed", "removed"):
                     print(verdict, name, cause, file=causes)
-    print(f"{'all':14}", *(f"{total[column]:9}" for column in columns))
-    counted = total.total() - total["removed"]
+    print(f"{'all':28}", *(f"{total[column]:9}" for column in columns))
+    counted = max(1, total.total() - total["lacking"] - total["removed"])
     print(f"{total['passed']} of {counted} conditions pass ({total['passed'] / counted:.1%}), and",
           f"{sum(map(all, tasks.values()))} of {len(tasks)} assert tasks. See {output}/causes.txt")
+    sections.score(output)
 
 
 if __name__ == "__main__":

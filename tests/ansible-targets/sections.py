@@ -1,0 +1,135 @@
+"""Runs the targets that are shell scripts. Each call of ansible-playbook in such a script is a section."""
+import collections
+import hashlib
+import os
+import re
+import shlex
+import shutil
+import subprocess
+from pathlib import Path
+
+import programs
+
+VERDICTS = ["passed", "refused", "wrong", "on-purpose", "lacking", "unjudged"]
+
+# The script gets this program in place of ansible-playbook. It passes its call to run().
+CLIENT = r"""#!/bin/bash
+[ /dev/stdout -ef /work/script.log ] && is_read= || is_read=yes
+{ printf '%s\0' "$PWD" "$is_read" $# "$@"; env -0; } >/work/request
+echo >&"$REQUESTS"
+read -r <&"$REPLIES"
+"""
+
+INVENTORY = """[testgroup]
+testhost ansible_connection=local ansible_python_interpreter=/usr/bin/python3 output_dir=/work/output
+"""
+
+# The reference does not call these options and strategies supported.
+LEFT_OUT = r"(?i)strategy=(free|host_pinned)|(^| )(--check|-C|--forks|--list-tasks|--start-at-task)( |$)"
+
+# These scripts expect failures without reading the output.
+INVERTED = {"inventory", "roles_arg_spec"}
+
+# The errors with which runbook names a construct that it lacks.
+REFUSAL = r"^.*error\[(ansible-construct|jinja-unsupported|unknown-function)\].*"
+
+# The errors that are true, but with which runbook refuses a playbook that Ansible can run.
+STRICTER = r"error\[(wrong-type|file-missing|unknown-handler|inventory-plugin)\]"
+
+# Ansible has failed for lack of an SSH server, a library or its own commands.
+UNJUDGED = r"UNREACHABLE!|must be installed|requires the cryptography|(?m:^fatal: .*ansible-playbook)"
+
+
+def needs_plugin(cause, target):
+    """Returns whether a refusal is about a module, or about a plugin that the target has written in Python."""
+    if re.search(r"the module \S+ is not supported|ansible\._protomatter", cause):
+        return True
+    name = re.search(r'(?:the lookup |(?:filter|test) ")([\w.]+)', cause)
+    plugins = Path("/source/test/integration/targets", target).glob("**/*.py")
+    return bool(name) and any(name[1].split(".")[-1] in f"{file.stem} {file.read_text()}" for file in plugins)
+
+
+def translate(arguments, environment):
+    """Returns the arguments without those that only affect Ansible's output, and the settings that replace options."""
+    kept = re.sub(r" (-v+|--flush-cache)(?= |$)", "", " " + shlex.join(arguments))
+    if "--force-handlers" in arguments:
+        environment["ANSIBLE_FORCE_HANDLERS"] = "true"
+    return shlex.split(kept.replace("--force-handlers", "")) + ([] if "-i" in arguments else ["-i", "/work/integration/inventory"])
+
+
+def summarize(log):
+    """Returns the recap and the first line of each message of a run, by host."""
+    recap = {host: row.split() for host, row in re.findall(r"^ *(\S+) +: (ok=.*)", log, re.M)}
+    messages = collections.defaultdict(list)
+    for hosts, text in re.findall(r"^ {8}(\S+(?:, \S+)*): (?!(?:changed|failed|skipped)(?: \(\w+\))?: )(.*)", log[max(0, log.find("\nRun ")):], re.M):
+        for host in set(hosts.split(", ")) & recap.keys():
+            messages[host].append(re.sub(r"^(<< error .*|VARIABLE IS NOT DEFINED!)", "undefined", text.strip()))
+    return {host: (row, messages[host]) for host, row in recap.items() if re.search("=[1-9]", " ".join(row))}
+
+
+def judge(target, directory, is_read, arguments, environment, log):
+    status = programs.run_runbook(arguments, log, directory, environment)
+    ours = log.read_text()
+    if "internal error" in ours:
+        return "wrong", "internal error"
+    has_started = re.search(r"^Run \S+: ", ours, re.M)
+    refusals = [match[0] for match in re.finditer(REFUSAL, ours, re.M)]
+    if refusals and not has_started:
+        return "lacking" if any(needs_plugin(cause, target) for cause in refusals) else "refused", refusals[0]
+    if status == 0 and not is_read and target not in INVERTED:
+        # The playbook checks its own results, and the script looks only at the exit status.
+        return "passed", ""
+    record = log.with_suffix(".ansible")
+    if not record.exists():
+        ansible_status = programs.run_ansible(arguments, record, directory, environment)
+        record.write_text(f"{record.read_text()}\nstatus {ansible_status}")
+    theirs = record.read_text()
+    error = next(iter(re.findall(r"^.*(?:error\[|runbook: |failed: ).*", ours, re.M)), f"status {status}")
+    if re.search(UNJUDGED, theirs):
+        return "unjudged", error
+    if not theirs.endswith("status 0"):
+        return ("on-purpose", error) if status != 0 else ("wrong", "only Ansible fails")
+    if status != 0:
+        return "refused" if re.search(STRICTER, error) and not has_started else "wrong", error
+    if summarize(ours) != summarize(theirs):
+        return "wrong", f"runbook: {summarize(ours)} Ansible: {summarize(theirs)}"
+    return "passed", ""
+
+
+def run(target, selection):
+    """Runs the script of a target, and judges each section whose command matches `selection`."""
+    directory = Path("/work/integration/targets", target)
+    if not directory.exists():
+        shutil.copytree("/source/test/integration/targets", "/work/integration/targets", symlinks=True, ignore=shutil.ignore_patterns("ansible-*", "win*"))
+        Path("/work/integration/inventory").write_text(INVENTORY)
+        Path("/work/bin").mkdir()
+        Path("/work/bin/ansible-playbook").write_text(CLIENT)
+        Path("/work/bin/ansible-playbook").chmod(0o755)
+    (requests, requests_end), (replies_end, replies) = os.pipe(), os.pipe()
+    environment = programs.ENVIRONMENT | {"PATH": f"/work/bin:{os.environ['PATH']}", "REQUESTS": str(requests_end), "REPLIES": str(replies_end)}
+    with open("/work/script.log", "w") as output:
+        # The script finds no output to check, so it must continue after its checks have failed.
+        script = subprocess.Popen(["bash", "-c", "set() { :; }; exit() { :; }; . ./runme.sh"], cwd=directory, env=environment,
+                                  stdin=subprocess.DEVNULL, stdout=output, stderr=output, pass_fds=[requests_end, replies_end])
+    os.close(requests_end)
+    seen = set()
+    while os.read(requests, 1):
+        directory, is_read, count, *rest = Path("/work/request").read_text().split("\0")[:-1]
+        environment = dict(entry.split("=", 1) for entry in rest[int(count):])
+        arguments = translate(rest[:int(count)], environment)
+        command = shlex.join([*sorted(f"{name}={value}" for name, value in environment.items() if re.match("ANSIBLE_|.*STRATEGY", name)), *arguments])
+        if command not in seen and not re.search(LEFT_OUT, command) and re.search(selection, command):
+            seen.add(command)
+            log = Path(f"/output/sections/{target}-{hashlib.sha256(command.encode()).hexdigest()[:6]}.log")
+            log.parent.mkdir(exist_ok=True)
+            verdict, cause = judge(target, directory, is_read, arguments, environment, log)
+            log.with_suffix(".verdict").write_text(f"{verdict} {log.stem} {command}: {cause}\n")
+        os.write(replies, b"\n")
+    script.wait()
+
+
+def score(output):
+    lines = sorted(file.read_text() for file in Path(output).glob("sections/*.verdict"))
+    Path(output, "sections.txt").write_text("".join(lines))
+    counts = collections.Counter(line.split()[0] for line in lines)
+    print(f"{len(lines)} sections:", ", ".join(f"{counts[verdict]} {verdict}" for verdict in VERDICTS) + f". See {output}/sections.txt")
