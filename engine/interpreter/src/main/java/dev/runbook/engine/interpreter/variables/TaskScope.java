@@ -828,6 +828,10 @@ public final class TaskScope {
         if (scalar.isNull()) {
             return true;
         }
+        if (scalar.tag().filter(tag -> tag.endsWith("unsafe")).isPresent()) {
+            throw JinjaException.invalid("a text with the tag !unsafe is never evaluated, so it cannot be a condition")
+                    .at(scalar.position());
+        }
         var checked = task.findRunbookCondition(scalar);
         if (checked.isPresent()) {
             var result = checked.get().evaluate(toExpressionScope());
