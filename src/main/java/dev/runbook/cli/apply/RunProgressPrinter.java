@@ -25,6 +25,7 @@ import dev.runbook.engine.controller.runs.PreviousRun;
 import dev.runbook.engine.controller.runs.RunResult;
 import dev.runbook.engine.controller.store.RunStore;
 import dev.runbook.engine.language.catalog.Catalog;
+import dev.runbook.engine.runtime.execute.RemainingChanges;
 import dev.runbook.engine.runtime.execute.RevertPlanBuilder;
 import dev.runbook.engine.runtime.execute.RunCancellationSignal;
 import dev.runbook.engine.runtime.execute.RunDecision;
@@ -68,6 +69,9 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
     private Optional<SignalWatcher> signals = Optional.empty();
     private final List<Problem> warnings = new ArrayList<>();
 
+    /** The work that the engine has left to the operator. It is printed last, where a tired reader looks. */
+    private final List<String> neededActions = new ArrayList<>();
+
     /** The problems that keep a successful restore from its goal. */
     private final List<Problem> heldByOtherRuns = new ArrayList<>();
 
@@ -89,7 +93,7 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
         this.progress = new RunProgressFormatter(terminal.style(), steps);
     }
 
-    /** Reports waits less often, and omits IDs, hashes and the phases of the downtime from the result of a successful run. */
+    /** Omits IDs, hashes and the phases of the downtime from the result of a successful run. */
     void shortenOutput() {
         isBrief = true;
     }
@@ -113,7 +117,7 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
         var run = new LiveRunTracker(new MonotonicClock(clock));
         run.replayJournalEvents(events());
         run.setEstimatedDowntime(predicted);
-        if (isBrief) {
+        if (!terminal.isJsonEnabled()) {
             run.shortenLog();
         }
         live = Optional.of(run);
@@ -122,6 +126,7 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
 
     @Override
     public void close() {
+        showNeededActions(List.of());
         signals.ifPresent(SignalWatcher::close);
     }
 
@@ -162,6 +167,37 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
     @Override
     public void onNotice(String text) {
         terminal.printNote(text);
+    }
+
+    @Override
+    public void onActionNeeded(String text) {
+        neededActions.add(text);
+    }
+
+    /** Prints the work that an outcome and the engine leave to the operator. */
+    private void showNeededActions(List<String> remainingChanges) {
+        var label = terminal.style().yellow("action needed") + ": ";
+        selectWorkLeft(remainingChanges).forEach(work -> terminal.println(label + work));
+        neededActions.forEach(text -> ("action needed: " + text).lines().forEach(terminal::printNote));
+        neededActions.clear();
+    }
+
+    private List<String> selectWorkLeft(List<String> remainingChanges) {
+        return remainingChanges.isEmpty()
+                ? List.of()
+                : RemainingChanges.selectWorkLeft(JournalFile.replayEvents(events()), remainingChanges);
+    }
+
+    /** Prints the remaining changes that need no action. */
+    private void showNotes(List<String> remainingChanges) {
+        var notes = new ArrayList<>(remainingChanges);
+        notes.removeAll(selectWorkLeft(remainingChanges));
+        terminal.printLines(new FailureFormatter(terminal.style()).renderRemainingChanges(notes));
+    }
+
+    private void showFailure(FailureFormatter failures, RunOutcome outcome) {
+        failures.renderCause(outcome).forEach(terminal::println);
+        showNotes(outcome.remainingChanges());
     }
 
     @Override
@@ -266,9 +302,9 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
             return printRunResult(result);
         }
         if (superseded) {
-            terminal.printLines(
-                    new FailureFormatter(terminal.style()).renderRemainingChanges(outcome.remainingChanges()));
+            showNotes(outcome.remainingChanges());
             warnAboutUnreleasedLocks(result.lockedHosts());
+            showNeededActions(outcome.remainingChanges());
             terminal.println("The old members may be running, and a majority of them would form a second cluster."
                     + " Keep clients away from their hosts, because a rejoin does not carry over their writes.");
             terminal.println("Rolled back. To rejoin each host to the cluster, try "
@@ -295,9 +331,10 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
         finishProgress(Optional.empty());
         showRecap(result.outcome());
         terminal.println(summary);
-        terminal.printLines(new FailureFormatter(terminal.style()).renderRemainingChanges(remainingChanges));
+        showNotes(remainingChanges);
         terminal.printProblems(result.logins().problems());
         warnAboutUnreleasedLocks(result.lockedHosts());
+        showNeededActions(remainingChanges);
         return emitOutcome(result, code);
     }
 
@@ -353,6 +390,7 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
         if (code == ExitCode.DONE && verification.hasFailedDrill()) {
             code = ExitCode.CHANGES;
         }
+        showNeededActions(outcome.remainingChanges());
         var label = "  next: ";
         for (var step : next.suggestCommandsFor(outcome)) {
             terminal.println(label + (step.condition().isEmpty() ? "" : step.condition() + ": ") + step.command()
@@ -452,8 +490,7 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
                 || outcome instanceof RunOutcome.CheckpointOutcome) {
             return;
         }
-        var undoNotes = JournalFile.replayEvents(events()).failures().undoNotes();
-        terminal.printLines(new FailureFormatter(terminal.style()).renderRemainingChanges(undoNotes));
+        showNotes(RemainingChanges.describeUndoNotes(JournalFile.replayEvents(events())));
         EtcdRunSummary.describeOldData(run).ifPresent(sentence -> terminal.println("  " + sentence));
     }
 
@@ -545,25 +582,25 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
                 terminal.println(style.yellow("Rolled back.") + " "
                         + FailureFormatter.describeRollback(rolledBack.remainingChanges()) + " (run " + run
                         + "). Cause:");
-                failures.renderOutcome(outcome).forEach(terminal::println);
+                showFailure(failures, outcome);
                 verification.retainedArtifacts().forEach(line -> terminal.println("  " + line));
             }
             case RunOutcome.CheckpointOutcome stopped
             when !stopped.paused() -> {
                 terminal.println(style.yellow("Rolled back.") + " Run " + run + " has ended, and "
                         + failures.describeChangesNotRolledBack(stopped) + ". Cause:");
-                failures.renderOutcome(outcome).forEach(terminal::println);
+                showFailure(failures, outcome);
                 verification.retainedArtifacts().forEach(line -> terminal.println("  " + line));
             }
             case RunOutcome.CheckpointOutcome stopped -> {
                 terminal.println(style.yellow("Paused.") + " Run " + run
                         + " was rolled back to its last checkpoint and still holds the host locks. Cause:");
-                failures.renderOutcome(outcome).forEach(terminal::println);
+                showFailure(failures, outcome);
                 terminal.println("  kept: " + failures.describeChangesNotRolledBack(stopped));
             }
             case RunOutcome.StoppedOutcome _ -> {
                 terminal.println(style.red("Stopped.") + " Run " + run + " has failed, and nothing was undone. Cause:");
-                failures.renderOutcome(outcome).forEach(terminal::println);
+                showFailure(failures, outcome);
             }
             case RunOutcome.InterruptedOutcome(var cause, var onlyForward) -> {
                 terminal.println(style.yellow("Interrupted.") + " Run " + run
@@ -586,7 +623,7 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
                         + (stuck.committed()
                                 ? " is committed and cannot be rolled back. Remaining actions:"
                                 : " could not be rolled back completely. Remaining undo actions:"));
-                failures.renderOutcome(outcome).forEach(terminal::println);
+                showFailure(failures, outcome);
             }
             case RunOutcome.DecisionRequiredOutcome(var inDoubt) -> {
                 terminal.println(style.red("Decision required.")

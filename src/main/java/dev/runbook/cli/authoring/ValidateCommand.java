@@ -98,7 +98,7 @@ public final class ValidateCommand extends AbstractCommand {
     }
 
     private ExitCode validateRunbookFile(ReportCollector reporting, Path runbook) {
-        var checked = new RunbookValidator(Catalog.installed()).validate(options.target.buildRequest(runbook));
+        var checked = new RunbookValidator(Catalog.installed()).validateWithFiles(options.target.buildRequest(runbook));
         var problems = checked.problems();
         reporting.reportProblems(problems);
         int errors = (int) problems.stream().filter(Problem::isError).count();

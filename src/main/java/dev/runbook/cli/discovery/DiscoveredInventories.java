@@ -26,6 +26,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -90,13 +91,37 @@ public final class DiscoveredInventories {
             var first = DiscoverCommand.parseDestination(host);
             var login = SshLoginSettings.of(Optional.of(first), List.of(), connections.get());
             // The command itself reports the hosts that it cannot reach.
+            var isHeld = new AtomicBoolean();
             Consumer<List<Problem>> report = problems -> terminal.printProblems(problems.stream()
-                    .filter(problem -> problem.isError() || !CONNECTION_CODES.contains(problem.code()))
+                    .filter(problem -> problem.isError() ? !isHeld.get() : !CONNECTION_CODES.contains(problem.code()))
                     .toList());
             var discoverer = login.createDiscoverer(terminal, report);
             if (command.commandLine().getCommand() instanceof EarlyStart early) {
                 discoverer.setMemberVisitor(early);
             }
+            var held = discoverer
+                    .findHoldingRun(first.address(), HeldCluster.findNamedRun(command))
+                    .map(run -> new HeldCluster(first.address(), login, run, terminal));
+            if (held.isPresent() && held.get().suppliesHostsFor(command)) {
+                inventories.set(index, held.get().saveInventory(discoverer));
+                HeldCluster.selectNode(
+                        environment,
+                        command,
+                        first.address(),
+                        held.get().run().findOwnName().orElseThrow());
+                continue;
+            }
+            // A run that excludes hosts may replace a run whose rollback waits for those hosts.
+            var lock = held.isPresent()
+                            && runsRunbook
+                            && !command.commandLine().getParseResult().hasMatchedOption("--unreachable")
+                    ? held.get().findLock()
+                    : Optional.<Problem>empty();
+            if (lock.isPresent()) {
+                return refuse(terminal, List.of(lock.get()), "another run has not finished");
+            }
+            // The errors about the first host would blame it for what the run has done.
+            isHeld.set(held.isPresent());
             var result = inventories.size() == 1 && command.commandLine().getCommand() instanceof EarlyStart early
                     ? discoverer.discover(
                             first.address(),
@@ -104,6 +129,10 @@ public final class DiscoveredInventories {
                     : discoverer.discover(first.address());
             switch (result) {
                 case DiscoveryResult.DiscoveryFailure failure -> {
+                    if (held.isPresent()) {
+                        return refuse(
+                                terminal, List.of(held.get().explainFailedDiscovery()), "another run has not finished");
+                    }
                     if (runsRunbook) {
                         terminal.printNote(
                                 "To use only this host, without discovering a cluster, add a comma: -i " + host + ",");
@@ -136,18 +165,30 @@ public final class DiscoveredInventories {
                                 + " includes these hosts. Saved the inventory as " + file);
                         inventories.set(index, file);
                     } else {
-                        terminal.printProblems(cluster.explainRefusal(conflicts));
-                        terminal.emitJson(new CliJsonOutput.CommandRefused(
-                                "the hosts of the cluster are ambiguous; nothing was changed",
-                                ExitCode.PREFLIGHT.number()));
-                        terminal.printNote("Nothing was changed.");
-                        return Optional.of(ExitCode.PREFLIGHT);
+                        var problems = new ArrayList<>(cluster.explainRefusal(conflicts));
+                        if (held.isPresent()) {
+                            problems.addFirst(held.get().explainFailedDiscovery());
+                        }
+                        return refuse(terminal, problems, "the hosts of the cluster are ambiguous");
+                    }
+                    for (var found : hosts.listHosts()) {
+                        if (found.address().equals(Optional.of(first.address()))) {
+                            HeldCluster.selectNode(environment, command, first.address(), found.name());
+                        }
                     }
                 }
             }
         }
         option.setValue(inventories);
         return Optional.empty();
+    }
+
+    private static Optional<ExitCode> refuse(Terminal terminal, List<Problem> problems, String reason) {
+        terminal.printProblems(problems);
+        terminal.emitJson(
+                new CliJsonOutput.CommandRefused(reason + "; nothing was changed", ExitCode.PREFLIGHT.number()));
+        terminal.printNote("Nothing was changed.");
+        return Optional.of(ExitCode.PREFLIGHT);
     }
 
     private static void startEarly(

@@ -24,6 +24,7 @@ import dev.runbook.engine.transport.SudoLogPolicy;
 import dev.runbook.etcd.cluster.discovery.ClusterDiscoverer;
 import dev.runbook.etcd.cluster.discovery.ClusterMembership;
 import dev.runbook.etcd.cluster.discovery.DiscoveredHost;
+import dev.runbook.etcd.cluster.discovery.HoldingRun;
 import dev.runbook.etcd.cluster.discovery.InventoryRenderer;
 import dev.runbook.etcd.cluster.discovery.InventoryRenderer.ConnectionVariable;
 import dev.runbook.etcd.cluster.discovery.MemberHostMatcher;
@@ -117,6 +118,10 @@ record SshLoginSettings(List<ConnectionVariable> variables, Map<String, String> 
     /** Renders an inventory for the state directory, which also names this machine's known hosts file. */
     String renderInventory(ClusterMembership membership, List<DiscoveredHost> found) throws UsageException {
         return withKnownHostsFile().renderPortableInventory(membership, found);
+    }
+
+    String renderInventory(HoldingRun run, List<DiscoveredHost> found) {
+        return InventoryRenderer.render(run, found, withKnownHostsFile().variables);
     }
 
     private SshLoginSettings withKnownHostsFile() {

@@ -8,6 +8,7 @@ import dev.runbook.etcd.cluster.health.HealthIndicator;
 import dev.runbook.etcd.cluster.health.MemberHealth;
 import dev.runbook.etcd.doctor.diagnosis.Cause;
 import dev.runbook.etcd.doctor.diagnosis.Diagnosis;
+import dev.runbook.etcd.doctor.diagnosis.Diagnosis.Note;
 import dev.runbook.etcd.doctor.diagnosis.HostSummary;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,9 +41,14 @@ record DiagnosisFormatter(OutputStyle style) {
             lines.add("");
             lines.addAll(renderCause(index + 1, diagnosis.causes().get(index)));
         }
-        if (!diagnosis.notes().isEmpty()) {
+        var notes = diagnosis.observations().stream()
+                .filter(note -> note.kind() != Note.Kind.BACKGROUND
+                        || !diagnosis.causes().isEmpty())
+                .toList();
+        if (!notes.isEmpty()) {
             lines.add("");
-            diagnosis.notes().forEach(note -> lines.add("Note: " + note));
+            notes.forEach(
+                    note -> lines.add((note.kind() == Note.Kind.RECOVERY ? "Recovery: " : "Note: ") + note.text()));
         }
         return lines;
     }

@@ -4,13 +4,16 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.cli.options.BackupKeyOptions;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.RunbookTargetOptions;
+import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.language.RunbookLoader;
 import dev.runbook.engine.language.inventory.InventoryHost;
+import dev.runbook.engine.runtime.execute.LockingRun;
 import dev.runbook.engine.runtime.facts.FactCollector;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.gather.ClusterFactCollector;
 import dev.runbook.etcd.cluster.facts.gather.RunningClusterReader;
@@ -116,6 +119,11 @@ public record ClusterSession(NodeSet fleet, ClusterFacts facts) implements AutoC
             terminal.printProblems(unreachable.stream().map(Problem::asWarning).toList());
             terminal.printNote("Continuing with " + String.join(", ", facts.keySet()) + ".");
         }
+        if (!fleet.isSimulated() && !facts.values().stream().allMatch(ClusterSession::isServing)) {
+            var store = new StateDirectory(connections.environment()).openRunStore();
+            LockingRun.findUnfinishedRun(fleet.select(facts::containsKey), store::hasEnded, store::hasJournalOf)
+                    .ifPresent(run -> terminal.printProblems(List.of(run.asWarning())));
+        }
         var journals = new BackupStoreConnector(new BackupKeyOptions(), connections);
         var withRecords = new ClusterFacts(facts, Map.of())
                 .withRecordsFrom(fleet.isSimulated() ? List::of : journals::readJournalLineages);
@@ -125,6 +133,12 @@ public record ClusterSession(NodeSet fleet, ClusterFacts facts) implements AutoC
             fleet.close();
             throw e;
         }
+    }
+
+    private static boolean isServing(HostFacts host) {
+        return host.member().isPresent()
+                ? host.findMemberStatusIfLeaderKnown().isPresent()
+                : host.isComponentRunning(ControlPlaneComponent.API_SERVER);
     }
 
     /** Returns facts in which the current cluster is known. If no record decides, the only side that serves is used. */

@@ -30,6 +30,16 @@ record RecoveryPrinter(Terminal terminal, boolean assumeYes) implements Recovery
     }
 
     @Override
+    public boolean isAttended() {
+        return terminal.environment().console().isPresent();
+    }
+
+    @Override
+    public boolean confirmReview(String question) {
+        return terminal.confirm(question);
+    }
+
+    @Override
     public void onFailures(List<RunOutcome.UnresolvedAction> failures) {
         new FailureFormatter(terminal.style()).renderFailedActions(failures).forEach(terminal::printNote);
     }

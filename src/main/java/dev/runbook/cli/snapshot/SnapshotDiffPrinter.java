@@ -29,10 +29,6 @@ import java.util.stream.Stream;
 public final class SnapshotDiffPrinter implements Consumer<KeyChange> {
     private static final int MAX_KINDS_PER_LINE = 5;
 
-    /** The resource kinds that are listed last, because they are the most numerous and their loss matters least. */
-    private static final Set<String> RECREATED =
-            Set.of("events", "leases", "pods", "replicasets", "endpoints", "endpointslices");
-
     /** The maximum number of object names on a line. Any further objects are shown as a count. */
     private static final int MAX_NAMES_PER_LINE = 6;
 
@@ -178,11 +174,18 @@ public final class SnapshotDiffPrinter implements Consumer<KeyChange> {
         var effects = Stream.of(ChangeType.values())
                 .filter(effect -> counts.computeTotal(effect) > 0)
                 .map(effect -> describeRestoreEffect(effect, counts.computeTotal(effect)) + " ("
-                        + summarizeByKind(counts, effect) + ")")
+                        + summarizeByKind(counts, effect) + ")" + nameExamples(counts, effect))
                 .toList();
         return effects.isEmpty()
                 ? List.of("The snapshot and the member have the same keys at the same revisions.")
                 : List.of("This restore " + String.join(". It ", effects) + ".");
+    }
+
+    private static String nameExamples(RestoreDiffCounter counts, ChangeType effect) {
+        var names = counts.listExamples(effect);
+        return names.isEmpty()
+                ? ""
+                : (names.size() < counts.computeTotal(effect) ? ", such as " : ": ") + String.join(", ", names);
     }
 
     private static String describeRestoreEffect(ChangeType effect, long count) {
@@ -203,7 +206,8 @@ public final class SnapshotDiffPrinter implements Consumer<KeyChange> {
                         Long::sum));
         var all = kinds.entrySet().stream()
                 .filter(kind -> kind.getValue() > 0)
-                .sorted(Comparator.comparing((Map.Entry<String, Long> kind) -> RECREATED.contains(kind.getKey()))
+                .sorted(Comparator.comparing((Map.Entry<String, Long> kind) ->
+                                RestoreDiffCounter.GENERATED_RESOURCES.contains(kind.getKey()))
                         .thenComparingLong(kind -> -kind.getValue()))
                 .map(kind -> kind.getKey() + ": " + kind.getValue())
                 .toList();

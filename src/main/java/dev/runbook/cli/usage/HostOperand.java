@@ -7,14 +7,18 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** Lets users write {@code runbook doctor root@cp1} for {@code runbook doctor -i root@cp1}. */
 public final class HostOperand {
-    /** The commands that a new user starts with. The operands of some others, such as unlock, are inventory hosts. */
-    private static final Set<String> COMMANDS = Set.of("doctor", "history", "undelete", "plan", "apply", "protect");
+    /** The commands that a new user or a colleague starts with. The operands of some others, such as unlock, are inventory hosts. */
+    private static final Set<String> COMMANDS =
+            Set.of("doctor", "history", "undelete", "plan", "apply", "protect", "runs", "resume", "rollback", "revert");
+
+    private static final String FROM_NODE = "--from-node";
 
     private HostOperand() {}
 
@@ -35,10 +39,20 @@ public final class HostOperand {
         if (command.findOption("--inventory") == null || typed.hasOption("--inventory")) {
             return arguments;
         }
+        boolean readsRuns = command.findOption(FROM_NODE) != null;
+        if (words.getFirst().equals("runs") && !readsRuns) {
+            return arguments;
+        }
+        var node = findFromNode(words).filter(host -> readsRuns && InventoryOptions.isHost(environment, host));
+        // The first operand of resume, rollback and revert is a run.
+        int runs = readsRuns ? command.positionalParameters().size() : 0;
+        var operands = typed.operands().stream().skip(runs).toList();
+        if (operands.isEmpty() && node.isPresent()) {
+            words.addAll(first, List.of("-i", node.get()));
+        }
         // Without a user, the name of a host could also be that of a namespace to look for in backups, or of a runbook.
         // If several operands could be hosts, as with a wildcard in the SSH configuration, the last one is the host.
-        var hosts =
-                typed.operands().reversed().stream().filter(word -> word.contains("@") || !typed.hasOption("--from"));
+        var hosts = operands.reversed().stream().filter(word -> word.contains("@") || !typed.hasOption("--from"));
         var spec = command;
         hosts.filter(word ->
                         !new ShippedFileLocator(environment).listRunbookNames().contains(word))
@@ -51,6 +65,18 @@ public final class HostOperand {
                         .reduce((_, last) -> last))
                 .ifPresent(index -> words.add(index, "-i"));
         return words.toArray(String[]::new);
+    }
+
+    private static Optional<String> findFromNode(List<String> words) {
+        for (int index = 1; index < words.size(); index++) {
+            if (words.get(index - 1).equals(FROM_NODE)) {
+                return Optional.of(words.get(index));
+            }
+            if (words.get(index).startsWith(FROM_NODE + "=")) {
+                return Optional.of(words.get(index).substring(FROM_NODE.length() + 1));
+            }
+        }
+        return Optional.empty();
     }
 
     private static boolean takesValue(CommandSpec command, String word) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.Sweep;
 import dev.runbook.cli.CrashTestHarness.Successor;
+import dev.runbook.cli.discovery.SingleHostOperator;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
@@ -277,15 +278,11 @@ class DisruptionExternalTest {
                 .startProcessAndPauseAfter(point.number(), harness.restoreArguments(directory.resolve("c")))
                 .signal("STOP");
         var run = paused.runId();
-        var takeover = members()
-                .argumentsForRun(
-                        "rollback",
-                        run,
-                        "--from-node",
-                        "etcd2",
-                        "--file",
-                        harness.snapshot().toString());
-        new CliRunner(directory.resolve("takeover")).run(takeover).expect(ExitCode.DONE);
+        var colleague = new SingleHostOperator(members().fleet(), directory.resolve("takeover"));
+        var takeover = colleague.askDoctor(members().fleet().node("etcd2"), "rollback");
+        assertThat(takeover).containsSequence("rollback", run).containsSequence("--from-node", "etcd2");
+        takeover.add("-y");
+        new CliRunner(colleague.state()).run(takeover).expect(ExitCode.DONE);
         before.assertUnchanged(members());
 
         var resumed = paused.signal("CONT").proceed().awaitResult(CliRunner.TIMEOUT);

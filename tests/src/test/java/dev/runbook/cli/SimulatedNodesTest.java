@@ -134,11 +134,42 @@ class SimulatedNodesTest {
                 "apply", runbook.toString(), "-i", STACKED, "-e", "snapshot=" + snapshot, "--simulate", "-y");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        verify: {present: [/missing]}                           | /missing must be present, but the snapshot lacks that key
+        verify: {absent: [/registry/namespaces/default]}        | must be absent, but the snapshot has that key
+        wait-for: {url: "https://127.0.0.1:6443/readyz"}        | waits for the API server, which an earlier step keeps stopped
+        """)
+    void refusesWaitInOutageThatCannotEnd(String step, String reason) throws IOException {
+        assertThat(restoreWithStepsBeforeCommit(step).expect(ExitCode.PREFLIGHT).stderr())
+                .contains("error[check-cannot-pass]", reason);
+    }
+
+    @Test
+    void waitsOnlyBrieflyForKeyThatCommandMayHaveWritten() throws IOException {
+        var result = restoreWithStepsBeforeCommit("command: {argv: [id], undo: [id]}", "verify: {present: [/missing]}");
+
+        assertThat(result.expect(ExitCode.ROLLED_BACK).stdout())
+                .containsPattern("cp1 +failed +\\d\\.\\ds")
+                .contains("the etcd key does not exist");
+    }
+
+    private CliResult restoreWithStepsBeforeCommit(String... steps) throws IOException {
+        var commit = "  - name: Commit\n";
+        var runbook = RunbookText.shipped("restore.yml")
+                .replace(commit, "  - " + String.join("\n  - ", steps) + "\n" + commit)
+                .writeTo(directory);
+        return program.run(
+                "apply", runbook.toString(), "-i", STACKED, "-e", "snapshot=" + snapshot, "--simulate", "-y");
+    }
+
     @Test
     void namesRetainedDataOnceAfterRollback() throws IOException {
         var result = failRestoreBefore("Commit").expect(ExitCode.ROLLED_BACK);
 
-        assertThat(result.stdout()).containsOnlyOnce("cp1: A member has run on the restored data");
+        assertThat(result.stdout())
+                .containsOnlyOnce("A member has run on the restored data")
+                .contains("note: cp1, cp2, cp3: A member has run on the restored data");
     }
 
     @Test
@@ -285,7 +316,7 @@ class SimulatedNodesTest {
             kube_control_plane: {hosts: {}}
             """);
         var runbook = RunbookText.shipped("restore.yml")
-                .replace("      etcd: true\n", "      etcd: true\n      present: [/missing]\n    timeout: 5s\n")
+                .replace("      etcd: true\n", "      etcd: true\n      version: 3.0.0\n")
                 .writeTo(directory);
 
         var applied = program.run(

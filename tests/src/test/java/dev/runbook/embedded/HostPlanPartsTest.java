@@ -19,6 +19,7 @@ import dev.runbook.engine.runtime.journal.JournalFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -114,7 +115,54 @@ class HostPlanPartsTest extends LocalShellsTestBase implements RecoveryListener 
         assertThat(directory.resolve("b.conf")).hasContent("for b");
         assertThat(directory).isDirectoryNotContaining("glob:**/{paused,ran}");
         assertThat(String.join("\n", messages))
-                .contains("warning: step 2 (Pause) was omitted", "finally: Notify: omitted");
+                .contains("step 2 (Pause) was omitted on the controller", "finally: Notify: omitted");
+    }
+
+    @Test
+    void showsPlanAndAsksOnceIfOperatorIsPresent() throws Exception {
+        stopAndLoseController(
+                PAUSE + WRITE + STOP + "{command: {argv: [id], undo: [id]}}," + PAUSE.replace("Pause", "Continue"));
+        var questions = new ArrayList<String>();
+        var operator = new RecoveryListener() {
+            @Override
+            public void onProblems(List<Problem> problems) {
+                assertThat(problems).isEmpty();
+            }
+
+            @Override
+            public void onNotice(String text) {
+                messages.add(text);
+            }
+
+            @Override
+            public boolean isAttended() {
+                return true;
+            }
+
+            @Override
+            public boolean confirmReview(String question) {
+                questions.add(question);
+                return questions.size() > 1;
+            }
+        };
+        var request = new RecoveryRequest(
+                RecoveryRequest.Purpose.ROLLBACK,
+                run,
+                createRequest(),
+                Secrets.NONE,
+                Optional.of("a"),
+                Optional.empty(),
+                false,
+                List.of());
+
+        assertThat(engine.takeOver(request, operator)).isEqualTo(new TakeoverResult.CancelledTakeover());
+        assertThat(rollBack(engine.takeOver(request, operator))).isInstanceOf(RunOutcome.RolledBackOutcome.class);
+
+        assertThat(questions).hasSize(2);
+        assertThat(messages)
+                .contains("  step 1 (Pause): has run", "  step 5 (Continue): has not run")
+                .anyMatch(line -> line.startsWith("The hosts store this plan"))
+                .noneMatch(line -> line.contains("--trust-plan"));
     }
 
     @Test
@@ -124,7 +172,8 @@ class HostPlanPartsTest extends LocalShellsTestBase implements RecoveryListener 
 
         assertThat(find(RecoveryRequest.Purpose.RESUME, Optional.of("a"), Optional.empty()))
                 .isEqualTo(new TakeoverResult.RefusedTakeover());
-        assertThat(messages).contains("  finally: Notify");
+        assertThat(messages)
+                .contains("  finally: Notify: has not run, unless the previous process has printed its result");
 
         var _ = find(Optional.of("a"), findOfferedToken());
 
@@ -322,7 +371,7 @@ class HostPlanPartsTest extends LocalShellsTestBase implements RecoveryListener 
 
     private TakeoverResult agreeToOmit(RecoveryRequest.Purpose purpose) throws Exception {
         assertThat(find(purpose, Optional.of("a"), Optional.empty())).isEqualTo(new TakeoverResult.RefusedTakeover());
-        assertThat(messages).contains("  step 2 (Pause)");
+        assertThat(messages).anyMatch(line -> line.startsWith("  step 2 (Pause): "));
         return find(purpose, Optional.of("a"), findOfferedToken());
     }
 

@@ -2,6 +2,7 @@ package dev.runbook.cli.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.fleet.TestCluster;
@@ -21,7 +22,20 @@ public record SingleHostOperator(TestCluster fleet, Path state, Path knownHosts)
         return new CliRunner(state).run(buildArguments(host, command));
     }
 
-    List<String> buildArguments(TestClusterNode host, String... command) {
+    /**
+     * Runs {@code doctor} for a cluster that an unfinished run holds, and returns the arguments of the first command that it prints.
+     *
+     * @param command a pattern for the name of the command
+     */
+    public List<String> askDoctor(TestClusterNode host, String command) {
+        var diagnosis = run(host, "doctor", "--duration=0s").expect(ExitCode.CHANGES);
+        var printed =
+                Pattern.compile("(?m)runbook ((" + command + ") \\S+ -i .*)$").matcher(diagnosis.stdout());
+        assertThat(printed.find()).as("a command in%n%s", diagnosis).isTrue();
+        return new ArrayList<>(List.of(printed.group(1).split(" ", -1)));
+    }
+
+    public List<String> buildArguments(TestClusterNode host, String... command) {
         var arguments = new ArrayList<>(List.of(command));
         arguments.add("root@" + host.address());
         arguments.add("--known-hosts=" + knownHosts);

@@ -119,15 +119,14 @@ class KubeadmOperationsTest {
         cluster.mapNodes(
                 node -> node.exec("systemctl restart kubelet").requireSuccess("restart the kubelet of " + node.name()));
 
-        new CliRunner(directory.resolve("other-machine"))
-                .run(cluster.argumentsForRun(
-                        "resume",
-                        run,
-                        "--from-node",
-                        "cp2",
-                        "--file",
-                        harness.snapshot().toString()))
-                .expect(ExitCode.DONE);
+        var colleague = new SingleHostOperator(fleet, directory.resolve("other-machine"));
+        var backup = colleague.run(first, "apply", "backup", "-y", "-e", "to=" + directory.resolve("during.db"));
+        assertThat(backup.expect(ExitCode.PREFLIGHT).stderr())
+                .contains("error[unfinished-run]", "runbook rollback " + run)
+                .containsOnlyOnce("error[");
+        var resume = colleague.askDoctor(fleet.node("cp2"), "resume");
+        resume.addAll(List.of("-y", "--file", harness.snapshot().toString()));
+        new CliRunner(colleague.state()).run(resume).expect(ExitCode.DONE);
 
         harness.assertRestored();
     }

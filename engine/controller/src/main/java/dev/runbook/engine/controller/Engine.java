@@ -1,6 +1,7 @@
 package dev.runbook.engine.controller;
 
 import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.api.step.RemoteFileResolver;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.controller.caller.PlanListener;
@@ -11,6 +12,7 @@ import dev.runbook.engine.controller.cleanup.CleanupPlan;
 import dev.runbook.engine.controller.cleanup.CleanupResult;
 import dev.runbook.engine.controller.cleanup.RunCleanup;
 import dev.runbook.engine.controller.context.EngineContext;
+import dev.runbook.engine.controller.finallysection.FinallySectionPlanner;
 import dev.runbook.engine.controller.finallysection.FinallySectionRunner;
 import dev.runbook.engine.controller.hosts.HostConnector;
 import dev.runbook.engine.controller.hosts.HostUnlocker;
@@ -68,6 +70,7 @@ import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.plan.UnreachableHostPolicy;
 import dev.runbook.engine.runtime.planfile.SavedPlan;
 import dev.runbook.engine.runtime.text.MultiHostOutputLine;
+import dev.runbook.engine.transport.LocalFileReader;
 import dev.runbook.engine.transport.NodeLockRequest;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.engine.transport.SudoLogPolicy;
@@ -170,7 +173,12 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
         if (!(result.outcome() instanceof RunOutcome.SuccessOutcome)) {
             new SessionCheck(prepared.fleet()).describeUnacceptedLogs().forEach(listener::onNotice);
         }
-        runFinallySection(result, prepared.call(), prepared.secrets(), listener);
+        runFinallySection(
+                result,
+                prepared.call(),
+                prepared.driver().map(this::createFinallyPlanner),
+                prepared.secrets(),
+                listener);
         new RunRetention(catalog, store, clock).removeExpiredRuns(result, events, prepared.fleet(), listener::onNotice);
         return result;
     }
@@ -178,7 +186,12 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
     /**
      * Runs the runbook's {@code finally} section, unless this process has executed no step or no longer owns the run.
      */
-    private void runFinallySection(RunResult result, RunEvent.RunInvocation call, Secrets secrets, RunListener listener)
+    private void runFinallySection(
+            RunResult result,
+            RunEvent.RunInvocation call,
+            Optional<FinallySectionPlanner> planner,
+            Secrets secrets,
+            RunListener listener)
             throws UsageException {
         var outcome = result.outcome();
         if (call.supplementaryPlanDataOrEmpty().finalActions().isEmpty()
@@ -195,7 +208,12 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
                 ? ended.ending()
                 : RunEvent.ExitState.INTERRUPTED;
         FinallySectionRunner.run(
-                call.supplementaryPlanDataOrEmpty(), state, secrets, connector.localEnvironment(), listener::onNotice);
+                call.supplementaryPlanDataOrEmpty(), state, planner, secrets, connector.localEnvironment(), listener);
+    }
+
+    private FinallySectionPlanner createFinallyPlanner(StageDriver driver) {
+        return driver.createFinallyPlanner(new LocalFileReader(
+                RemoteFileResolver.NO_FETCH, connector.localEnvironment().directory()));
     }
 
     /** Returns a journal that also adds its events to a list, because parsing the file would slow down a short run. */
@@ -219,7 +237,7 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
         var journaled = prepared.moveHiddenText(HiddenText.load(store, run));
 
         try (var lock = RunLock.acquire(store, run, clock);
-                var journal = JournalFile.open(store.journalPath(run));
+                var journal = JournalFile.openWithReserve(store.journalPath(run), RunPlan.EMPTY);
                 var _ = listener.onRunStarted(fleet, interrupt)) {
             lock.watchForStopRequest(interrupt, listener);
             var claim = new NodeLockRequest(run, 1, LockOwnerName.formatOwner(), time.instant());
@@ -588,9 +606,12 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
         }
         var source = correction.isPresent() ? correction.get().openDriver() : replayStages(run, goesForward);
         RunResult result;
+        Optional<FinallySectionPlanner> planner;
         try {
             RunSecrets.of(run.events()).distribute(run.secrets(), fleet);
             result = executeFromJournal(run, events, fleet, source, listener, operation);
+            planner =
+                    source instanceof StageDriver driver ? Optional.of(createFinallyPlanner(driver)) : Optional.empty();
         } finally {
             if (source instanceof StageDriver driver) {
                 driver.close();
@@ -600,7 +621,7 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
         new AbandonedRunTracker(store).markRunsOverwrittenBy(result, events, fleet, listener::onNotice);
         reportOmittedSteps(run, events, listener);
         new SessionCheck(fleet).describeUnacceptedLogs().forEach(listener::onNotice);
-        runFinallySection(result, run.startEvent().call(), run.secrets(), listener);
+        runFinallySection(result, run.startEvent().call(), planner, run.secrets(), listener);
         new RunRetention(catalog, store, clock).removeExpiredRuns(result, events, fleet, listener::onNotice);
         return result;
     }
@@ -638,8 +659,8 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
             passed.retainAll(state.keptSteps().keySet());
         }
         for (var step : run.plan().describeOmittedSteps(each -> passed.contains(each.index()))) {
-            listener.onNotice(
-                    "warning: " + step + " was omitted on the controller. If the step is still needed, do it by hand.");
+            listener.onActionNeeded(
+                    step + " was omitted on the controller. If the step is still needed, do it by hand.");
         }
     }
 
@@ -665,7 +686,8 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
         var id = run.runId();
         var interrupt = new RunCancellationSignal();
         try (var lock = run.lock().isPresent() ? run.lock().get() : RunLock.acquire(store, id, clock);
-                var journal = JournalFile.open(store.journalPath(id))) {
+                var journal = JournalFile.openWithReserve(
+                        store.journalPath(id), run.state().plan().orElse(RunPlan.EMPTY))) {
 
             // The hosts refuse an abandoned run only while they have the journals of both runs.
             var overwriting = store.findOverwritingRun(id);

@@ -2,6 +2,7 @@ package dev.runbook.engine.interpreter;
 
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.interpreter.run.PlaybookRun;
+import dev.runbook.engine.interpreter.stage.FinallyValues;
 import dev.runbook.engine.interpreter.stage.Forecast;
 import dev.runbook.engine.interpreter.stage.HostReader;
 import dev.runbook.engine.interpreter.stage.HostReads;
@@ -23,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 
 /**
  * Turns the tasks of a playbook into steps, one stage at a time. The tasks are evaluated on a separate thread, whose
@@ -40,6 +42,7 @@ public final class Interpreter implements AutoCloseable {
 
     private volatile CompletableFuture<Progress> progress = new CompletableFuture<>();
     private volatile boolean isWaiting;
+    private volatile Supplier<FinallyValues> finallyVariables = FinallyValues::new;
 
     private volatile IntConsumer taskListener = _ -> {};
 
@@ -67,7 +70,7 @@ public final class Interpreter implements AutoCloseable {
                 .stackSize(STACK_BYTES)
                 .uncaughtExceptionHandler((_, failure) -> progress.completeExceptionally(failure))
                 .unstarted(() -> {
-                    var last = new PlaybookRun(source, reader, Optional.of(this::awaitReply)).run();
+                    var last = new PlaybookRun(source, reader, Optional.of(new Handover())).run();
                     progress.complete(last);
                 });
     }
@@ -86,6 +89,11 @@ public final class Interpreter implements AutoCloseable {
     /** Evaluates the tasks after the first stage without results. A replay does not need the answers of {@code reader}. */
     public Forecast forecast(HostReader reader) {
         return new PlaybookRun(source, reader, Optional.empty()).forecast();
+    }
+
+    /** Returns the variables for the {@code finally} section whose values are known now. */
+    public FinallyValues readFinallyVariables() {
+        return finallyVariables.get();
     }
 
     /** Continues with the results of a finished stage, or without results after a failure that awaits its cleanup. */
@@ -136,6 +144,18 @@ public final class Interpreter implements AutoCloseable {
             return progress.join();
         } catch (CompletionException e) {
             throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+
+    private final class Handover implements Stages.Engine {
+        @Override
+        public Stages.Reply await(Progress reached) {
+            return awaitReply(reached);
+        }
+
+        @Override
+        public void acceptFinallyVariables(Supplier<FinallyValues> values) {
+            finallyVariables = values;
         }
     }
 

@@ -12,6 +12,16 @@ public interface RecoveryListener extends PlanListener {
         return false;
     }
 
+    /** Returns whether a person reads the notices, and can answer {@link #confirmReview}. */
+    default boolean isAttended() {
+        return false;
+    }
+
+    /** Answers a question about the preceding notices. No consent that was given in advance may answer it. */
+    default boolean confirmReview(String question) {
+        return false;
+    }
+
     /** Called with the requests to hosts that failed or were rejected. The list may be empty. */
     default void onFailures(List<RunOutcome.UnresolvedAction> failures) {}
 

@@ -41,6 +41,11 @@ public interface RunListener extends RunObserver {
         return false;
     }
 
+    /** Called with work that the run leaves to the operator, in one or more lines. The default treats it as a notice. */
+    default void onActionNeeded(String text) {
+        text.lines().forEach(this::onNotice);
+    }
+
     /** Called with the warnings of a later stage that the plan did not have. */
     default void onWarnings(List<Problem> warnings) {}
 

@@ -4,15 +4,19 @@ import dev.runbook.api.action.Action;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.OperationFailure;
+import dev.runbook.api.step.StepPlan;
+import dev.runbook.engine.controller.caller.RunListener;
 import dev.runbook.engine.formats.text.Secrets;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.SupplementaryPlanData;
+import dev.runbook.engine.runtime.journal.WithheldAction;
 import dev.runbook.engine.transport.local.LocalEnvironment;
 import dev.runbook.engine.transport.shell.RemoteShellNode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Runs the {@code finally} section on the controller. A failure is reported but does not change the run's outcome. */
 public final class FinallySectionRunner {
@@ -24,7 +28,11 @@ public final class FinallySectionRunner {
         supplement
                 .finalActions()
                 .forEach(each -> outcomes.computeIfAbsent(
-                                each.step() + ": " + each.action().describe(), _ -> new ArrayList<>())
+                                each.step() + ": "
+                                        + (each.action().equals(FinallySectionPlanner.DEFERRED)
+                                                ? "planned when the run ends, because it uses a result"
+                                                : each.action().describe()),
+                                _ -> new ArrayList<>())
                         .add(FinallySectionPlanner.formatOutcome(each.outcome())));
         var lines = new ArrayList<String>();
         outcomes.forEach((text, when) -> lines.add("    " + text
@@ -35,13 +43,18 @@ public final class FinallySectionRunner {
         return lines;
     }
 
-    /** Runs the {@code finally} actions that apply to the run's outcome in order, and reports each result. */
+    /**
+     * Runs the {@code finally} actions that apply to the run's outcome in order, and reports each result.
+     *
+     * @param planner plans the steps that use results, or empty if this machine lacks the results
+     */
     public static void run(
             SupplementaryPlanData supplement,
             RunEvent.ExitState outcome,
+            Optional<FinallySectionPlanner> planner,
             Secrets secrets,
             LocalEnvironment environment,
-            Consumer<String> report) {
+            RunListener listener) {
         var actions = supplement.finalActions().stream()
                 .filter(each -> each.outcome() == outcome)
                 .toList();
@@ -50,13 +63,54 @@ public final class FinallySectionRunner {
         }
         try (var controller = RemoteShellNode.onController(environment)) {
             controller.setSecrets(secrets);
-            for (var each : actions) {
-                var result = controller.executeReadOnlyActionWithoutLock(markCommandReadOnly(each.action()));
-                report.accept("finally: " + each.step() + ": " + describe(result));
-                result.findFailure()
-                        .ifPresent(failure -> failure.stderr().lines().forEach(line -> report.accept("    " + line)));
+            var late = planner.filter(
+                    _ -> actions.stream().anyMatch(each -> each.action().equals(FinallySectionPlanner.DEFERRED)));
+            if (late.isEmpty()) {
+                actions.forEach(each -> runAction(controller, each.step(), each.action(), listener));
+                return;
+            }
+            for (var step : late.get().loaded().runbook().finalSteps()) {
+                var plan = late.get().planStep(step, outcome);
+                var known = secrets.with(late.get().values().secrets());
+                controller.setSecrets(known);
+                switch (plan) {
+                    case StepPlan.PlanningFailure(var causes) ->
+                        reportSkip(
+                                step.name(),
+                                "a result that it uses is missing: "
+                                        + known.mask(causes.getFirst().summary()),
+                                listener);
+                    case StepPlan.PlannedActions planned ->
+                        planned.actions().forEach(action -> runAction(controller, step.name(), action, listener));
+                }
             }
         }
+    }
+
+    private static void runAction(RemoteShellNode controller, String step, Action action, RunListener listener) {
+        if (action.equals(FinallySectionPlanner.DEFERRED)) {
+            reportSkip(step, "the results of the run cannot be read", listener);
+        } else if (action.equals(WithheldAction.OMITTED_FINALLY_ACTION)) {
+            listener.onActionNeeded(
+                    "finally: " + step
+                            + ": omitted, because only the machine that started the run has this step. If the step is still needed, do it by hand.");
+        } else {
+            var result = controller.executeReadOnlyActionWithoutLock(markCommandReadOnly(action));
+            var text = "finally: " + step + ": " + describe(result);
+            if (result instanceof ActionResult.SuccessResult) {
+                listener.onNotice(text);
+            } else {
+                var details = result.findFailure().stream()
+                        .flatMap(failure -> failure.stderr().lines());
+                listener.onActionNeeded(
+                        text + details.map(line -> "\n    " + line).collect(Collectors.joining()));
+            }
+        }
+    }
+
+    private static void reportSkip(String step, String reason, RunListener listener) {
+        listener.onActionNeeded(
+                "finally: " + step + ": skipped, because " + reason + ". If the step is still needed, do it by hand.");
     }
 
     /**

@@ -15,6 +15,7 @@ import dev.runbook.engine.controller.runs.LeftoverHandlers;
 import dev.runbook.engine.controller.runs.LocalFileHash;
 import dev.runbook.engine.controller.runs.RecordedArguments;
 import dev.runbook.engine.controller.runs.RunSecrets;
+import dev.runbook.engine.controller.runs.SupersededRunTracker;
 import dev.runbook.engine.controller.stages.PlaybookHostReader;
 import dev.runbook.engine.controller.stages.ResultsFile;
 import dev.runbook.engine.controller.stages.StageDriver;
@@ -34,16 +35,16 @@ import dev.runbook.engine.language.inventory.InventoryFingerprint;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import dev.runbook.engine.language.inventory.SecretResolver;
 import dev.runbook.engine.language.lint.Linter;
+import dev.runbook.engine.runtime.execute.LockingRun;
 import dev.runbook.engine.runtime.execute.SessionCheck;
 import dev.runbook.engine.runtime.facts.FactCollector;
 import dev.runbook.engine.runtime.facts.FactProvider;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.SupplementaryPlanData;
 import dev.runbook.engine.runtime.plan.EarlierStages;
+import dev.runbook.engine.runtime.plan.FactFreeCheck;
 import dev.runbook.engine.runtime.plan.Plan;
-import dev.runbook.engine.runtime.plan.PlanRule;
 import dev.runbook.engine.runtime.plan.StageContext;
-import dev.runbook.engine.runtime.plan.StepRequirementCollector;
 import dev.runbook.engine.runtime.plan.UnreachableHostPolicy;
 import dev.runbook.engine.runtime.planfile.StalePlanCheck;
 import dev.runbook.engine.transport.LocalFileReader;
@@ -56,6 +57,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Loads a runbook, connects to the hosts, gathers facts, and builds the plan. Changes nothing. */
 public final class PlanPreparer {
@@ -276,12 +278,7 @@ public final class PlanPreparer {
     /** Checks the input files. A missing or invalid file is a usage error, and is reported instead of host problems. */
     private List<Problem> checkInputFiles(RunbookLoadResult.LoadedRunbook loaded) {
         prefetch.await(listener);
-        var problems = StepRequirementCollector.findFileProblems(loaded, files);
-        return problems.isEmpty()
-                ? engine.catalog().extensions(PlanRule.class).stream()
-                        .flatMap(rule -> rule.checkInputs(loaded, files).stream())
-                        .toList()
-                : problems;
+        return FactFreeCheck.checkInputFiles(engine.catalog(), loaded, files);
     }
 
     private PlanResult plan(
@@ -317,9 +314,25 @@ public final class PlanPreparer {
             excluded.awaitFirstAttempts(listener::onFactGathering);
             responding = excluded.findRespondingHosts(gathered.facts());
         }
-        return responding.isEmpty()
-                ? result
-                : new PlanResult.PreflightFailure(withInventoryWarnings(loaded, responding));
+        if (!responding.isEmpty()) {
+            return new PlanResult.PreflightFailure(withInventoryWarnings(loaded, responding));
+        }
+        return result instanceof PlanResult.PreflightFailure(var problems) && !fleet.isSimulated()
+                ? new PlanResult.PreflightFailure(nameUnfinishedRun(
+                        problems, fleet.select(gathered.facts().hosts()::containsKey), declared))
+                : result;
+    }
+
+    /** Puts an unfinished run first, and removes the advice to repair what that run may have changed on purpose. */
+    private List<Problem> nameUnfinishedRun(List<Problem> problems, NodeSet reached, Set<String> down) {
+        var run = LockingRun.findUnfinishedRun(
+                reached, new SupersededRunTracker(engine.store(), down)::canReleaseLock, engine.store()::hasJournalOf);
+        if (run.isEmpty()) {
+            return problems;
+        }
+        var all = new ArrayList<>(List.of(run.get()));
+        problems.forEach(problem -> all.add(problem.code().equals("unreachable") ? problem : problem.withHint("")));
+        return all;
     }
 
     private PlanResult planWithReachableHosts(
@@ -408,7 +421,9 @@ public final class PlanPreparer {
             return new PlanResult.PreflightFailure(UnreachableHostPolicy.promoteSkipWarningsToErrors(plan.warnings()));
         }
         var finallyProblems = new LinkedHashSet<Problem>();
-        var finalActions = new FinallySectionPlanner(loaded, plan, files, finallyProblems::add).planActions();
+        var finalActions = driver.map(stages -> stages.createFinallyPlanner(files))
+                .orElseGet(() -> new FinallySectionPlanner(loaded, plan.run(), files))
+                .planActions(finallyProblems::add);
         if (!finallyProblems.isEmpty()) {
             return new PlanResult.InvalidInput(List.copyOf(finallyProblems));
         }
@@ -422,8 +437,9 @@ public final class PlanPreparer {
                                         finalActions,
                                         List.of(),
                                         Map.of(),
-                                        SupplementaryPlanData.NONE.plugins(),
-                                        matchedSecrets))
+                                        Optional.empty(),
+                                        matchedSecrets,
+                                        Optional.empty()))
                         .listSecretNames(),
                 secretProblems::add);
         if (!secretProblems.isEmpty()) {
@@ -434,7 +450,8 @@ public final class PlanPreparer {
                 hostFacts.streamChecks().toList(),
                 RunSecrets.computeSecretChecksums(plan, secrets),
                 PluginUsage.listExternalPlugins(plan, engine.catalog()),
-                matchedSecrets);
+                matchedSecrets,
+                new HostRecorder(engine.catalog(), plan.facts()).record(loaded.inventory()));
         listener.onProblems(plan.warnings());
         var call = describeInvocation(loaded, plan);
         if (driver.isPresent()) {

@@ -117,6 +117,13 @@ public record FailureFormatter(OutputStyle style, Map<Integer, RunPlan.Step> ste
 
     /** Renders the reason why a run did not succeed. Returns an empty list for a successful run. */
     public List<String> renderOutcome(RunOutcome outcome) {
+        var lines = new ArrayList<>(renderCause(outcome));
+        lines.addAll(renderRemainingChanges(outcome.remainingChanges()));
+        return lines;
+    }
+
+    /** Like {@link #renderOutcome}, but without the changes that remain. */
+    public List<String> renderCause(RunOutcome outcome) {
         var lines =
                 new ArrayList<>(findCause(outcome).map(this::renderStopCause).orElse(List.of()));
         switch (outcome) {
@@ -127,7 +134,6 @@ public record FailureFormatter(OutputStyle style, Map<Integer, RunPlan.Step> ste
                 inDoubt.forEach(action -> lines.addAll(renderCommandWithUnknownOutcome(action)));
             case RunOutcome _ -> lines.addAll(renderFailedActions(outcome.unresolvedActions()));
         }
-        lines.addAll(renderRemainingChanges(outcome.remainingChanges()));
         return lines;
     }
 

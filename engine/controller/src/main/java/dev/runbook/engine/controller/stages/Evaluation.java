@@ -5,6 +5,7 @@ import dev.runbook.api.model.Sha256;
 import dev.runbook.engine.controller.runs.ReplayException;
 import dev.runbook.engine.formats.text.Secrets;
 import dev.runbook.engine.interpreter.Interpreter;
+import dev.runbook.engine.interpreter.stage.FinallyValues;
 import dev.runbook.engine.interpreter.stage.Forecast;
 import dev.runbook.engine.interpreter.stage.HostReader;
 import dev.runbook.engine.interpreter.stage.Progress;
@@ -86,6 +87,10 @@ final class Evaluation implements AutoCloseable {
 
     Forecast forecast(HostReader reader) {
         return interpreter.forecast(reader);
+    }
+
+    FinallyValues readFinallyVariables() {
+        return interpreter.readFinallyVariables();
     }
 
     Progress progress() {

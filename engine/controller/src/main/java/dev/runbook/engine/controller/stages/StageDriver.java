@@ -3,11 +3,13 @@ package dev.runbook.engine.controller.stages;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.api.step.ControllerFileAccess;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.controller.caller.RunListener;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.context.EngineContext;
 import dev.runbook.engine.controller.facts.HostFactGatherer;
+import dev.runbook.engine.controller.finallysection.FinallySectionPlanner;
 import dev.runbook.engine.controller.runs.ReplayException;
 import dev.runbook.engine.controller.runs.ResumeOptions;
 import dev.runbook.engine.controller.runs.RunSecrets;
@@ -221,6 +223,12 @@ public final class StageDriver implements StageSource, AutoCloseable {
     public Forecast forecast() {
         forecast = evaluation.forecast(firstReader.forForecast());
         return forecast;
+    }
+
+    /** Returns the planner of the {@code finally} section, with the values that the tasks have supplied so far. */
+    public FinallySectionPlanner createFinallyPlanner(ControllerFileAccess files) {
+        return new FinallySectionPlanner(
+                loaded, run, files, evaluation.readFinallyVariables(), forecast.finallyVariables());
     }
 
     /** Hands the connections of the first reads back to the connection pool, from which the plan and its run take them. */

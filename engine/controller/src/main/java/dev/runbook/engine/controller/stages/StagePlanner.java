@@ -121,12 +121,28 @@ public record StagePlanner(
     }
 
     private Facts addRequestedFacts(RunbookLoadResult.LoadedRunbook loaded, Facts facts) throws RejectedStageException {
+        return addRequestedFacts(
+                engine.catalog(),
+                loaded,
+                facts,
+                new FactProvider.FactSources(fleet, fleet.isSimulated(), files, run.planned()),
+                secrets);
+    }
+
+    /** Adds the facts that the steps request to the result of {@link #gatherFacts}. */
+    public static Facts addRequestedFacts(
+            Catalog catalog,
+            RunbookLoadResult.LoadedRunbook loaded,
+            Facts facts,
+            FactProvider.FactSources sources,
+            SecretResolver secrets)
+            throws RejectedStageException {
         try {
             return FactCollector.addRequestedFacts(
                     facts,
-                    StepRequirementCollector.collectFactRequests(loaded, facts, files),
-                    findRequiredProviders(engine.catalog(), loaded),
-                    new FactProvider.FactSources(fleet, fleet.isSimulated(), files, run.planned()),
+                    StepRequirementCollector.collectFactRequests(loaded, facts, sources.files()),
+                    findRequiredProviders(catalog, loaded),
+                    sources,
                     secrets);
         } catch (FactProvider.UnfulfilledRequestException e) {
             throw new RejectedStageException(List.of(e.problem()));

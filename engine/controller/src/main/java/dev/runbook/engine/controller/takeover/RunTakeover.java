@@ -190,7 +190,7 @@ public final class RunTakeover {
                             : checker.checkStoredPlan(host, fleet, planned);
             var question = "Take over run " + run + " (" + began.runbook() + ") on " + String.join(", ", began.hosts())
                     + " from the runbook process that currently owns it?";
-            if (!listener.confirm(question)) {
+            if (!checker.hasConfirmedTakeover() && !listener.confirm(question)) {
                 throw new TakeoverAbortedException(new TakeoverResult.CancelledTakeover());
             }
             store.createRunDirectoryForTakeover(run);

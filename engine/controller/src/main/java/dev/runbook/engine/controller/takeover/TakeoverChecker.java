@@ -23,7 +23,6 @@ import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.transport.NodeSet;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +36,8 @@ final class TakeoverChecker {
     private final RecoveryRequest request;
     private final RecoveryListener listener;
     private boolean hasOfferedTrust;
+    private boolean hasApprovedSecrets;
+    private boolean hasConfirmedTakeover;
 
     TakeoverChecker(EngineContext engine, RecoveryRequest request, RecoveryListener listener) {
         this.engine = engine;
@@ -91,13 +92,21 @@ final class TakeoverChecker {
             return request.secrets();
         }
         var digest = findRequiredTrustToken(run);
-        boolean isTrusted = digest.isEmpty() || digest.equals(request.trustedPlanDigest());
-        if (!isTrusted && !hasOfferedTrust) {
+        boolean needsApproval = digest.isPresent() && !digest.equals(request.trustedPlanDigest());
+        if (needsApproval && !hasOfferedTrust) {
             hasOfferedTrust = true;
-            listener.onNotice("The plan was read from the hosts, and asks for these secrets: "
-                    + String.join(", ", names)
-                    + ". To let it read encrypted variables of the inventory, add --trust-plan " + digest.get() + ".");
+            var notice =
+                    "The plan was read from the hosts, and asks for these secrets: " + String.join(", ", names) + ".";
+            if (listener.isAttended()) {
+                listener.onNotice(notice);
+                hasApprovedSecrets =
+                        listener.confirmReview("Let the plan read these encrypted variables of the inventory?");
+            } else {
+                listener.onNotice(notice + " To let it read encrypted variables of the inventory, add --trust-plan "
+                        + digest.get() + ".");
+            }
         }
+        boolean isTrusted = !needsApproval || hasApprovedSecrets;
         var inventory = isTrusted
                 ? RunbookLoader.loadInventory(run.completeInventories(request.inventory()))
                         .inventory()
@@ -116,7 +125,7 @@ final class TakeoverChecker {
      * Fails if the run's runbook file and options were read from a host. A revert plans a new run from them, which can
      * reach any host of the inventory, so the agreement of the run's own hosts is not enough.
      */
-    void requireTrustedInvocation(PreviousRun run) throws UsageException, IOException {
+    void requireTrustedInvocation(PreviousRun run) throws UsageException, IOException, TakeoverAbortedException {
         var digest = findRequiredTrustToken(run);
         // A revert from records sends each host only what that host has stored, unless the plan asks for secrets.
         if (digest.isEmpty()
@@ -125,19 +134,30 @@ final class TakeoverChecker {
                         && RunSecrets.of(run.events()).listSecretNames().isEmpty())) {
             return;
         }
-        new PreviousRunConnector(engine).abandonTakeover(run, request.inventory(), listener);
         var began = run.startEvent();
-        throw new UsageException("the record of run " + run.runId()
+        var content = "record of run " + run.runId()
                 + " was read from a host, where root may have changed it. It names the hosts "
                 + String.join(", ", began.hosts()) + ", the runbook "
                 + began.call().runbookFile() + " and the options "
-                + new TreeMap<>(began.call().inputs())
-                + ". If these are correct, repeat this command with --trust-plan " + digest.get());
+                + new TreeMap<>(began.call().inputs()) + ".";
+        if (listener.isAttended()) {
+            listener.onNotice("The " + content);
+            if (listener.confirmReview("Are these correct?")) {
+                return;
+            }
+        }
+        new PreviousRunConnector(engine).abandonTakeover(run, request.inventory(), listener);
+        if (listener.isAttended()) {
+            run.releaseDirectoryLock();
+            throw new TakeoverAbortedException(new TakeoverResult.CancelledTakeover());
+        }
+        throw new UsageException(
+                "the " + content + " If these are correct, repeat this command with --trust-plan " + digest.get());
     }
 
     /**
-     * Refuses a stored plan with actions that nobody vouches for, or with steps that the takeover must omit.
-     * {@code --yes} does not accept them, because it is given before the actions are known.
+     * Asks the operator about a stored plan with actions that nobody vouches for, or with steps that the takeover must
+     * omit. Refuses such a plan if nobody can answer. {@code --yes} does not accept them, because it is given before the actions are known.
      *
      * @return the SHA-256 of the plan if each host still has to vouch for the plan, or empty if the plan is trusted
      */
@@ -155,8 +175,12 @@ final class TakeoverChecker {
         }
         List<RunOutcome.UnresolvedAction> mismatches;
         List<String> unconfirmed;
-        var omitted = listOmittedSteps(planned);
+        StoredPlanReview review;
+        List<String> omitted;
         try (var _ = listener.onWaitingForHosts(fleet)) {
+            review = new StoredPlanReview(planned, RunOwnershipTransfer.readProgress(fleet, planned, engine.clock()));
+            // A revert does not run the finally section.
+            omitted = review.listOmittedSteps(request.purpose() != RecoveryRequest.Purpose.REVERT);
             unconfirmed = trust.listUnconfirmedActions(fleet, request.filesToUpload());
             mismatches = unconfirmed.isEmpty() && omitted.isEmpty()
                     ? List.of()
@@ -166,46 +190,62 @@ final class TakeoverChecker {
             // Do not offer --trust-plan for a plan that is known to have been changed.
             throw reportRejectedTakeover(request.run(), mismatches);
         }
+        if (unconfirmed.isEmpty() && omitted.isEmpty()) {
+            return Optional.of(planned.sha256());
+        }
+        if (listener.isAttended()) {
+            review.describePlan().forEach(listener::onNotice);
+        }
         if (!omitted.isEmpty()) {
             listener.onNotice(
                     "Hosts do not store the actions on the controller, so this machine can neither run nor undo these steps of run "
                             + request.run() + ":");
             omitted.forEach(step -> listener.onNotice("  " + step));
         }
-        var option = "--trust-plan " + token;
         if (!unconfirmed.isEmpty()) {
             listener.onNotice("No host can vouch for these actions of the stored plan:");
             unconfirmed.forEach(line -> listener.onNotice("  " + line));
-            listener.onProblems(List.of(Problem.onHost(
-                    host,
-                    "untrusted-plan",
-                    "the stored plan of run " + request.run() + " reaches beyond the hosts that store it, and root on "
-                            + host + " may have changed it",
-                    "if your runbook contains exactly the actions listed above, repeat this command with " + option)));
-            throw new TakeoverAbortedException(new TakeoverResult.RefusedTakeover());
         }
-        if (!omitted.isEmpty()) {
-            listener.onProblems(List.of(Problem.onHost(
-                    host,
-                    "untrusted-plan",
-                    "the stored plan of run " + request.run() + " lacks the steps on the controller",
-                    "use the machine that started the run. If the other steps are safe without the listed steps, and you will do or undo the listed steps by hand, repeat this command with "
-                            + option)));
-            throw new TakeoverAbortedException(new TakeoverResult.RefusedTakeover());
+        if (listener.isAttended()) {
+            confirmTakeover(host, !unconfirmed.isEmpty(), !omitted.isEmpty());
+            // The consent to omit steps does not vouch for any action.
+            return unconfirmed.isEmpty() ? Optional.of(planned.sha256()) : Optional.empty();
         }
-        return Optional.of(planned.sha256());
+        var repetition = "repeat this command with --trust-plan " + token;
+        var subject = "the stored plan of run " + request.run();
+        listener.onProblems(List.of(
+                unconfirmed.isEmpty()
+                        ? Problem.onHost(
+                                host,
+                                "untrusted-plan",
+                                subject + " lacks the steps on the controller",
+                                "use the machine that started the run. If the other steps are safe without the listed steps, and you will do or undo the listed steps by hand, "
+                                        + repetition)
+                        : Problem.onHost(
+                                host,
+                                "untrusted-plan",
+                                subject + " reaches beyond the hosts that store it, and root on " + host
+                                        + " may have changed it",
+                                "if your runbook contains exactly the actions listed above, " + repetition)));
+        throw new TakeoverAbortedException(new TakeoverResult.RefusedTakeover());
     }
 
-    /** Returns the steps that only the machine that started the run has. A revert does not run the finally section. */
-    private List<String> listOmittedSteps(StoredPlan planned) {
-        var omitted = new LinkedHashSet<>(planned.planned().plan().describeOmittedSteps(_ -> true));
-        if (request.purpose() != RecoveryRequest.Purpose.REVERT) {
-            for (var action :
-                    planned.began().call().supplementaryPlanDataOrEmpty().finalActions()) {
-                omitted.add("finally: " + action.step());
-            }
+    private void confirmTakeover(String host, boolean hasUnconfirmedActions, boolean omitsSteps)
+            throws TakeoverAbortedException {
+        if (hasUnconfirmedActions) {
+            listener.onNotice("Root on " + host
+                    + " may have changed the plan. Continue only if your runbook contains exactly these actions.");
         }
-        return List.copyOf(omitted);
+        if (!listener.confirmReview("Take over run " + request.run()
+                + (omitsSteps ? ", and do or undo the steps on the controller by hand?" : " with this plan?"))) {
+            throw new TakeoverAbortedException(new TakeoverResult.CancelledTakeover());
+        }
+        hasConfirmedTakeover = true;
+    }
+
+    /** Returns whether the operator has agreed to the takeover while reviewing its plan. */
+    boolean hasConfirmedTakeover() {
+        return hasConfirmedTakeover;
     }
 
     TakeoverAbortedException reportRejectedTakeover(String run, List<RunOutcome.UnresolvedAction> reasons) {

@@ -32,6 +32,7 @@ final class ReachedSteps {
         this.sources = sources;
         this.selector = selector;
         stages = sources.stages();
+        stages.setFinallySection(new FinallyVariables(sources));
     }
 
     /** Checks the keywords of a task, including the inherited ones, and its position. */

@@ -7,6 +7,7 @@ import dev.runbook.engine.language.inventory.InventoryHost;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * What is known before the run about the stages after the first. A forecast is shown, but never executed.
@@ -18,6 +19,7 @@ import java.util.Map;
  * @param problems the warnings, and the errors that must prevent the run
  * @param sources the files of tasks, variables and templates that the forecast has read
  * @param needsEscalation whether the request must be loaded again with {@code Interpreter.ESCALATION}
+ * @param finallyVariables the names of the variables that tasks define for the {@code finally} section
  */
 public record Forecast(
         List<Step> steps,
@@ -25,7 +27,18 @@ public record Forecast(
         List<InventoryHost> hosts,
         List<Problem> problems,
         List<Path> sources,
-        boolean needsEscalation) {
+        boolean needsEscalation,
+        Set<String> finallyVariables) {
+    /** Creates a forecast whose tasks define nothing for the {@code finally} section. */
+    public Forecast(
+            List<Step> steps,
+            Map<Integer, Progress.Boundary> boundaries,
+            List<InventoryHost> hosts,
+            List<Problem> problems,
+            List<Path> sources,
+            boolean needsEscalation) {
+        this(steps, boundaries, hosts, problems, sources, needsEscalation, Set.of());
+    }
     /** The role of a command without an undo whose arguments are unknown. */
     public static final StepExecutionRole LACKS_UNDO = new StepExecutionRole("LACKS_UNDO");
 

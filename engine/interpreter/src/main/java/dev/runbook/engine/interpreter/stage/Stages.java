@@ -25,6 +25,18 @@ public final class Stages {
     /** Executes a stage or records a failure, and blocks until the interpreter has to continue. */
     public interface Engine {
         Reply await(Progress progress);
+
+        /** Receives the source of the values for the {@code finally} section. It may be read while the interpreter waits. */
+        default void acceptFinallyVariables(Supplier<FinallyValues> values) {}
+    }
+
+    /** The variables that the steps under {@code finally} use. */
+    public interface FinallySection {
+        /** Ends stages until the values are known, and returns the names that tasks have defined. */
+        Set<String> await();
+
+        /** Returns the values that are known. */
+        FinallyValues read();
     }
 
     /** The engine's answer. Unless a stage has finished, there are results only for the steps that have run. */
@@ -102,6 +114,7 @@ public final class Stages {
     private int endedStages;
     private boolean isCleanup;
     private boolean isInPreview;
+    private Optional<FinallySection> finallySection = Optional.empty();
 
     public Stages(
             StepWriter writer, Optional<Engine> engine, Participants participants, Set<Problem> announcedDifferences) {
@@ -111,6 +124,18 @@ public final class Stages {
         this.engine = engine;
         dueHandlers = new DueHandlers(writer);
         pipeSteps = new PipeLookupSteps(writer);
+    }
+
+    public void setFinallySection(FinallySection section) {
+        finallySection = Optional.of(section);
+        engine.ifPresent(receiver -> receiver.acceptFinallyVariables(section::read));
+    }
+
+    /** The interpreter gets no results after the last stage, so the {@code finally} section needs its values before. */
+    private Set<String> awaitFinallyVariables() {
+        return problems.hasErrors()
+                ? Set.of()
+                : finallySection.map(FinallySection::await).orElse(Set.of());
     }
 
     public StepWriter writer() {
@@ -180,7 +205,10 @@ public final class Stages {
             if (writer.countSteps() == 0) {
                 throw new IllegalStateException("no pending step supplies " + subject);
             }
-            end(Progress.Boundary.of(task, "needs " + subject));
+            var steps =
+                    writer.listSteps().stream().map(StepWriter.Written::step).toList();
+            var inputs = participants.createRunbook(steps, List.of()).inputs();
+            endAfter(StageSplit.countStepsToRun(steps, inputs), Progress.Boundary.of(task, "needs " + subject));
             // A scope may have cached a private variable, which the next attempt then does not read again.
             value = evaluation.get().derivedFrom(privacy);
         }
@@ -227,14 +255,20 @@ public final class Stages {
 
     /** Runs the pending steps, if there are any. */
     public void end(Progress.Boundary boundary) {
+        endAfter(writer.countSteps(), boundary);
+    }
+
+    private void endAfter(int count, Progress.Boundary boundary) {
+        int remaining = writer.countSteps() - count;
         int done = 0;
-        while (!postponedReads.isEmpty()) {
+        while (!postponedReads.isEmpty() && postponedReads.getFirst().position() <= count) {
             var next = postponedReads.getFirst();
             execute(next.position() - done, next.boundary());
             done = next.position();
             postponedReads.removeFirst().read().run();
         }
-        execute(writer.countSteps(), boundary);
+        postponedReads.replaceAll(later -> new PostponedRead(later.position() - count, later.boundary(), later.read()));
+        execute(writer.countSteps() - remaining, boundary);
     }
 
     private void execute(int count, Progress.Boundary boundary) {
@@ -387,6 +421,7 @@ public final class Stages {
 
     /** Hands over the last stage. Returns only with a failure, because a run that succeeds closes its interpreter. */
     public Progress.Failure finish() {
+        var _ = awaitFinallyVariables();
         if (!problems.hasNewErrors()) {
             handOver(writer.take(writer.countSteps()), Optional.empty());
         }
@@ -395,8 +430,10 @@ public final class Stages {
 
     /** Ends a forecast that has used the given hosts and read the given files. */
     public Forecast finishForecast(List<InventoryHost> hosts, List<Path> sources) {
+        var variables = awaitFinallyVariables();
         addToForecast(writer.take(writer.countSteps()));
-        return new Forecast(forecastSteps, boundaries, hosts, problems.takeNewWithDifferences(), sources, false);
+        return new Forecast(
+                forecastSteps, boundaries, hosts, problems.takeNewWithDifferences(), sources, false, variables);
     }
 
     public void addVerdict(Verdict verdict) {

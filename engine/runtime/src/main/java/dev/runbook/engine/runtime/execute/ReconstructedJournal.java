@@ -3,6 +3,7 @@ package dev.runbook.engine.runtime.execute;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.step.StepExecutionRole;
+import dev.runbook.engine.runtime.execute.RunOwnershipTransfer.StepProgress;
 import dev.runbook.engine.runtime.journal.FailureReport;
 import dev.runbook.engine.runtime.journal.RollbackObstacle;
 import dev.runbook.engine.runtime.journal.RunEvent;
@@ -86,6 +87,33 @@ final class ReconstructedJournal {
             return CommitStatus.YES;
         }
         return commitRecords == journals.size() ? CommitStatus.UNKNOWN : CommitStatus.BEGUN;
+    }
+
+    /** Infers from the steps around a step whether it has run. A step on the controller leaves no record of its own. */
+    StepProgress determineProgress(RunPlan.Step step) {
+        var commit = determineCommitStatus();
+        int reached = findReachedStep(commit);
+        if (step.index() >= plan.countForwardSteps() || plan.isSuperseded(step.index()) || attempt > 1) {
+            return StepProgress.UNKNOWN;
+        }
+        if (step.index() < findLastBarrier(reached)) {
+            return step.triggers().isEmpty() ? StepProgress.FINISHED : StepProgress.UNKNOWN;
+        }
+        if (step.index() > findCommitStep()) {
+            // A committed run continues without the hosts that it loses, so a missing record proves nothing.
+            boolean isUncommitted = !journals.isEmpty() && (commit == CommitStatus.NO || commit == CommitStatus.BEGUN);
+            return isUncommitted ? StepProgress.NOT_STARTED : StepProgress.UNKNOWN;
+        }
+        boolean awaitsEarlierStep = plan.steps().stream()
+                .filter(earlier ->
+                        earlier.index() >= findLastBarrier(reached) && earlier.index() < findLastBarrier(step.index()))
+                .filter(earlier -> !earlier.toleratesFailure()
+                        && earlier.triggers().isEmpty()
+                        && !plan.isSuperseded(earlier.index()))
+                .anyMatch(earlier -> journals.entrySet().stream()
+                        .anyMatch(host ->
+                                NodeJournalReconciler.hasIncompleteAction(earlier, host.getKey(), host.getValue())));
+        return awaitsEarlierStep ? StepProgress.NOT_STARTED : StepProgress.UNKNOWN;
     }
 
     /**
@@ -224,8 +252,7 @@ final class ReconstructedJournal {
         if (attempt > 1) {
             events.add(new RunEvent.RetryBegan(at, attempt));
         }
-        int reached =
-                commit == CommitStatus.NO ? findLastStartedStep() : Math.max(findLastStartedStep(), findCommitStep());
+        int reached = findReachedStep(commit);
         // Leave out a checkpoint that a rollback has crossed, so that the steps on both sides of it are undone.
         int crossed = findFirstCheckpointCrossedByRollback(journals.values());
         var startedSteps = plan.steps().stream()
@@ -268,6 +295,10 @@ final class ReconstructedJournal {
                             at, step.index(), List.copyOf(step.actions().keySet()))));
         }
         return events;
+    }
+
+    private int findReachedStep(CommitStatus commit) {
+        return commit == CommitStatus.NO ? findLastStartedStep() : Math.max(findLastStartedStep(), findCommitStep());
     }
 
     private RunEvent.RunFailed createFailureEvent(boolean awaitsCleanup) {

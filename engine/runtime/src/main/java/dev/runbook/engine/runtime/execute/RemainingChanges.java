@@ -11,8 +11,10 @@ import dev.runbook.engine.runtime.journal.RunState.ActionStatus;
 import dev.runbook.engine.runtime.journal.StepState;
 import dev.runbook.engine.runtime.journal.StepVerdict;
 import dev.runbook.engine.runtime.journal.WithheldAction;
+import dev.runbook.engine.runtime.text.MultiHostOutputLine;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -67,18 +69,34 @@ public final class RemainingChanges {
             lines.add(ofTask.getFirst()
                     + (ofTask.size() == 1 ? "" : " (and the same for " + (ofTask.size() - 1) + " more of this task)"));
         }
-        lines.addAll(state.failures().undoNotes());
+        lines.addAll(describeUndoNotes(state));
         BackgroundCommand.listIn(state).forEach(command -> lines.add(command.describe()));
         lines.addAll(CleanupDescriber.describe(state));
         return List.copyOf(lines);
     }
 
+    /** Returns what the undo actions have reported. Each note starts with all the hosts that share it. */
+    public static List<String> describeUndoNotes(RunState state) {
+        return MultiHostOutputLine.mergePreservingIds(state.failures().undoNotes()).stream()
+                .map(MultiHostOutputLine::format)
+                .toList();
+    }
+
+    /** Returns those of the remaining changes of an outcome that leave work to the operator. */
+    public static List<String> selectWorkLeft(RunState state, List<String> remainingChanges) {
+        var work = new HashSet<>(describeStoppedServices(state.steps().values()));
+        work.addAll(describeDueHandlers(state));
+        state.undoableSteps().values().forEach(step -> work.add(describeOmittedUndo(step)));
+        return remainingChanges.stream().filter(work::contains).toList();
+    }
+
+    private static String describeOmittedUndo(StepState step) {
+        return "the step \"" + step.name() + "\" on the controller was not undone. If it has run, undo it by hand";
+    }
+
     private static Optional<String> describeAction(StepState step, Action action, ActionStatus status) {
         if (WithheldAction.isOmitted(action)) {
-            return action.changesHostState()
-                    ? Optional.of("the step \"" + step.name()
-                            + "\" on the controller was not undone. If it has run, undo it by hand")
-                    : Optional.empty();
+            return action.changesHostState() ? Optional.of(describeOmittedUndo(step)) : Optional.empty();
         }
         if (RollbackObstacle.changesOtherSystem(action)) {
             return Optional.of("a request has no undo, so any changes on the server remain: " + action.describe());

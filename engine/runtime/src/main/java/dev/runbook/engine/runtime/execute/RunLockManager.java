@@ -189,21 +189,19 @@ final class RunLockManager {
             return "if the process that holds the lock is no longer running, repeat this command with `" + fromNode
                     + "`";
         }
-        var prefix = "wait for run " + holder.run() + " to finish. If its process is no longer running, run ";
-        var resume = SuggestedCommand.of("resume", holder.run());
-        var rollback = SuggestedCommand.of("rollback", holder.run());
-        if (!hasLocalJournal.test(holder)) {
-            if (RunOwnershipTransfer.readStoredPlanDigest(fleet, host, holder.run())
-                    .isEmpty()) {
-                // A run stores its plan on every host before it changes anything.
-                return prefix + SuggestedCommand.of("unlock").withInventory().inBackticks();
-            }
-            resume = resume.with("--from-node", host).withInventory();
-            rollback = rollback.with("--from-node", host).withInventory();
+        boolean isLocal = hasLocalJournal.test(holder);
+        if (!isLocal
+                && RunOwnershipTransfer.readStoredPlanDigest(fleet, host, holder.run())
+                        .isEmpty()) {
+            // A run stores its plan on every host before it changes anything.
+            return LockingRun.suggestWaiting(
+                    holder.run(), SuggestedCommand.of("unlock").withInventory().inBackticks());
         }
-        boolean committed =
-                RunOwnershipTransfer.hasCommitRecord(fleet.node(host).readJournal(holder.run()));
-        return prefix + resume.inBackticks() + (committed ? "" : " or " + rollback.inBackticks());
+        return LockingRun.suggestRecovery(
+                host,
+                holder.run(),
+                isLocal,
+                RunOwnershipTransfer.hasCommitRecord(fleet.node(host).readJournal(holder.run())));
     }
 
     private static RunOutcome.UnresolvedAction createLockFailure(String host, String reason) {

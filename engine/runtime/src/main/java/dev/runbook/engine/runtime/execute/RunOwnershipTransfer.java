@@ -105,6 +105,16 @@ public final class RunOwnershipTransfer {
         return joinPlanFiles(readPlanFile(node, run).stream().toList(), run);
     }
 
+    /** Like {@link #readStoredPlan}, but also returns empty for a plan that is corrupt or of another version. */
+    public static Optional<StoredPlan> findReadablePlan(Node node, String run) throws NodeUnreachableException {
+        try {
+            return readStoredPlan(node, run);
+        } catch (IOException unreadable) {
+            // `runbook runs --from-node` reports such runs.
+            return Optional.empty();
+        }
+    }
+
     /**
      * Reads each part of a plan from its own host. Leaves out the hosts that are unreachable or store another plan, and
      * returns empty if no host remains.
@@ -163,9 +173,7 @@ public final class RunOwnershipTransfer {
      * interfere with the process that executes the run.
      */
     public static Optional<Boolean> isCommitted(NodeSet fleet, StoredPlan storedPlan, Clock clock) {
-        var began = storedPlan.began();
-        var journals =
-                new RunLockManager(fleet, new NodeLockRequest(began.run(), 1, "", clock.instant())).readJournals();
+        var journals = peekAtJournals(fleet, storedPlan, clock);
         return switch (new ReconstructedJournal(
                         storedPlan.planned().plan(), listHostsWithJournal(fleet, storedPlan), journals, clock.instant())
                 .determineCommitStatus()) {
@@ -173,6 +181,27 @@ public final class RunOwnershipTransfer {
             case NO, BEGUN -> journals.isEmpty() ? Optional.empty() : Optional.of(false);
             case UNKNOWN -> Optional.empty();
         };
+    }
+
+    /** Whether a step has run, as far as the journals on the hosts show it. */
+    public enum StepProgress {
+        FINISHED,
+        NOT_STARTED,
+        UNKNOWN
+    }
+
+    /** Returns the progress of each step. Does not interfere with the process that executes the run. */
+    public static Function<RunPlan.Step, StepProgress> readProgress(NodeSet fleet, StoredPlan storedPlan, Clock clock) {
+        return new ReconstructedJournal(
+                storedPlan.planned().plan(),
+                listHostsWithJournal(fleet, storedPlan),
+                peekAtJournals(fleet, storedPlan, clock),
+                clock.instant())::determineProgress;
+    }
+
+    private static Map<String, NodeJournal> peekAtJournals(NodeSet fleet, StoredPlan storedPlan, Clock clock) {
+        return new RunLockManager(fleet, new NodeLockRequest(storedPlan.began().run(), 1, "", clock.instant()))
+                .readJournals();
     }
 
     /** Returns whether a run has stopped the member on a host, and has neither undone that nor been committed. */

@@ -41,6 +41,9 @@ public interface FactProvider {
     /** Creates a gatherer whose facts can be compared with facts that were gathered earlier. */
     FactGatherer createGathererForComparison(NodeSet fleet, Facts earlier);
 
+    /** Returns the addresses under which the other hosts know a host, as far as the facts show them. */
+    List<String> listAddresses(Facts facts, String host);
+
     /** Returns the facts with the answers to this plugin's requests added. Paths and units are already inspected. */
     Facts gatherRequested(Facts facts, List<HostFactRequest> requests, FactSources sources)
             throws UnfulfilledRequestException;

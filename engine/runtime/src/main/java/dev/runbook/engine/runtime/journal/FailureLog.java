@@ -1,10 +1,14 @@
 package dev.runbook.engine.runtime.journal;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * What the journal says about the failures of a run.
@@ -14,20 +18,21 @@ import java.util.Optional;
  * @param verdicts the verdicts of all failures, including those after which the run was resumed
  * @param lastStop what prevented the rollback when the run last stopped
  * @param isStopped whether the run has stopped, and has not been resumed since
- * @param undoNotes what the undo actions have reported, such as a retained file. Each note starts with its host.
+ * @param undoNotes what the undo actions have reported, such as a retained file, by host
  */
 public record FailureLog(
         List<RunEvent.RunFailed> current,
         List<StepVerdict> verdicts,
         Optional<RollbackObstacle> lastStop,
         boolean isStopped,
-        List<String> undoNotes) {
-    public static final FailureLog EMPTY = new FailureLog(List.of(), List.of(), Optional.empty(), false, List.of());
+        SortedMap<String, List<String>> undoNotes) {
+    public static final FailureLog EMPTY =
+            new FailureLog(List.of(), List.of(), Optional.empty(), false, new TreeMap<>());
 
     public FailureLog {
         current = List.copyOf(current);
         verdicts = List.copyOf(verdicts);
-        undoNotes = List.copyOf(undoNotes);
+        undoNotes = Collections.unmodifiableSortedMap(new TreeMap<>(undoNotes));
     }
 
     /** See {@link FailureReport#dueHandlers}. */
@@ -56,12 +61,16 @@ public record FailureLog(
 
     /** Returns the log of a run that goes forward again. */
     FailureLog withoutCurrentFailure() {
-        return new FailureLog(List.of(), verdicts, lastStop, false, List.of());
+        return new FailureLog(List.of(), verdicts, lastStop, false, new TreeMap<>());
     }
 
     FailureLog withUndoNote(String host, String text) {
-        var notes = new LinkedHashSet<>(undoNotes);
-        text.lines().forEach(line -> notes.add(host + ": " + line));
-        return new FailureLog(current, verdicts, lastStop, isStopped, List.copyOf(notes));
+        var notes = new TreeMap<>(undoNotes);
+        notes.put(
+                host,
+                Stream.concat(undoNotes.getOrDefault(host, List.of()).stream(), text.lines())
+                        .distinct()
+                        .toList());
+        return new FailureLog(current, verdicts, lastStop, isStopped, notes);
     }
 }

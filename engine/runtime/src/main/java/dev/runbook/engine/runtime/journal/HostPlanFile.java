@@ -8,6 +8,7 @@ import dev.runbook.engine.runtime.journal.RunEvent.RunPlanned;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -74,7 +75,16 @@ public record HostPlanFile(String text) {
      *
      * @param sha256 see {@link HostPlanFile#computeSha256}
      */
-    public record StoredPlan(RunBegan began, RunPlanned planned, String sha256) {}
+    public record StoredPlan(RunBegan began, RunPlanned planned, String sha256) {
+        /** For a plan that was read from one host, returns the name of that host in the run. Needs the record of the hosts. */
+        public Optional<String> findSourceHost() {
+            var absent = planned.missing().map(MissingPlanParts::hosts).orElse(List.of());
+            var recorded = began.call().supplementaryPlanDataOrEmpty().hosts().orElse(Collections.emptySortedMap());
+            return began.hosts().stream()
+                    .filter(host -> recorded.containsKey(host) && !absent.contains(host))
+                    .findFirst();
+        }
+    }
 
     /** Returns the file of each host that stores a part of the plan. */
     public static Map<String, HostPlanFile> split(RunBegan began, RunPlanned planned, Set<String> hosts) {

@@ -26,6 +26,7 @@ public final class JournalFile implements RunJournal, AutoCloseable {
     private final FileOutputStream file;
     private final MaskedValuesFile maskedValues;
     private int lastReleased = -1;
+    private Optional<JournalReserve> reserve = Optional.empty();
 
     private JournalFile(Path path, FileOutputStream file) {
         this.path = path;
@@ -53,6 +54,24 @@ public final class JournalFile implements RunJournal, AutoCloseable {
             }
         }
         return new JournalFile(path, new FileOutputStream(path.toFile(), true));
+    }
+
+    /**
+     * Opens the journal of a run that is about to change hosts. Each plan that is appended first gets the disk space
+     * that its steps and their rollback need.
+     *
+     * @param planned the plan that the journal already has. A run may continue with it even if the space is lacking.
+     */
+    public static JournalFile openWithReserve(Path path, RunPlan planned) throws IOException {
+        var journal = open(path);
+        var reserve = new JournalReserve(path);
+        journal.reserve = Optional.of(reserve);
+        try {
+            reserve.extendFor(planned, Files.size(path) / 2);
+        } catch (IOException _) {
+            // The part that fits is reserved. To refuse would leave the services stopped.
+        }
+        return journal;
     }
 
     /** Warms up the JSON serializers in the background, so that the first journal writes do not delay the run. */
@@ -88,17 +107,46 @@ public final class JournalFile implements RunJournal, AutoCloseable {
         var record = JournalCodec.encodeRecord(event);
         var bytes = record.getBytes(StandardCharsets.UTF_8);
         try {
-            maskedValues.addSecretsIn(record);
-            long before = file.getChannel().size();
-            try {
-                write(event, bytes);
-            } catch (IOException e) {
-                // Remove the partially written line, because it would make all later journal records unreadable.
-                file.getChannel().truncate(before);
-                throw e;
+            if (reserve.isPresent() && event instanceof RunEvent.RunPlanned first) {
+                reserve.get().extendFor(first.plan(), bytes.length);
+            } else if (reserve.isPresent() && event instanceof RunEvent.StagePlanned next) {
+                extendReserve(reserve.get(), next.plan(), bytes.length);
+            }
+            while (true) {
+                try {
+                    maskedValues.addSecretsIn(record);
+                    writeWholeLine(event, bytes);
+                    return;
+                } catch (IOException e) {
+                    if (reserve.isEmpty() || !reserve.get().release(bytes.length)) {
+                        throw e;
+                    }
+                }
             }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write the journal " + path + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Only an outage is worth ending a run that has begun, and that may still fit into the earlier reserve. */
+    private static void extendReserve(JournalReserve reserve, RunPlan stage, int bytes) throws IOException {
+        try {
+            reserve.extendFor(stage, bytes);
+        } catch (IOException e) {
+            if (stage.hasOutage()) {
+                throw e;
+            }
+        }
+    }
+
+    private void writeWholeLine(RunEvent event, byte[] bytes) throws IOException {
+        long before = file.getChannel().size();
+        try {
+            write(event, bytes);
+        } catch (IOException e) {
+            // Remove the partially written line, because it would make all later journal records unreadable.
+            file.getChannel().truncate(before);
+            throw e;
         }
     }
 
@@ -243,6 +291,7 @@ public final class JournalFile implements RunJournal, AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        reserve.ifPresent(JournalReserve::close);
         file.close();
     }
 }

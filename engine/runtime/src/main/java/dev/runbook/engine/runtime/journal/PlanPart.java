@@ -76,7 +76,8 @@ record PlanPart(List<StepContent> steps, PlanReview review, SupplementaryPlanDat
                 all.probes().stream().filter(probe -> probe.host().equals(host)).toList(),
                 selectKeys(all.secretChecks(), secrets::contains),
                 Optional.empty(),
-                matched.isEmpty() ? Optional.empty() : Optional.of(matched));
+                matched.isEmpty() ? Optional.empty() : Optional.of(matched),
+                Optional.empty());
     }
 
     private static <V> Map<String, V> selectKeys(Map<String, V> map, Predicate<String> isSelected) {
@@ -98,7 +99,12 @@ record PlanPart(List<StepContent> steps, PlanReview review, SupplementaryPlanDat
                 call.includedSha256(),
                 Optional.empty(),
                 Optional.of(new SupplementaryPlanData(
-                        omitFinallyActions(supplement), List.of(), Map.of(), supplement.plugins(), Optional.empty())),
+                        omitFinallyActions(supplement),
+                        List.of(),
+                        Map.of(),
+                        supplement.plugins(),
+                        Optional.empty(),
+                        supplement.hosts())),
                 call.overriddenInputs()));
     }
 
@@ -153,8 +159,9 @@ record PlanPart(List<StepContent> steps, PlanReview review, SupplementaryPlanDat
                 finalActions,
                 probes,
                 checks,
-                outline.call().supplementaryPlanDataOrEmpty().plugins(),
-                matched.isEmpty() ? Optional.empty() : Optional.of(matched))));
+                call.supplementaryPlanDataOrEmpty().plugins(),
+                matched.isEmpty() ? Optional.empty() : Optional.of(matched),
+                call.supplementaryPlanDataOrEmpty().hosts())));
     }
 
     /** Adds parts to the outline of a plan. */

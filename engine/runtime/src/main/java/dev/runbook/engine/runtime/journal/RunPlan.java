@@ -83,6 +83,13 @@ public record RunPlan(List<Step> steps, List<Stage> stages) {
         return stages.getLast().kind() == StageKind.LAST;
     }
 
+    /** Returns whether a step stops members or begins an outage. */
+    public boolean hasOutage() {
+        return steps.stream()
+                .anyMatch(step -> step.roles().contains(StepExecutionRole.STOPS_MEMBERS)
+                        || step.roles().contains(StepExecutionRole.BEGINS_OUTAGE));
+    }
+
     /** Returns the steps of the newest stage. */
     public List<Step> listNewestSteps() {
         return steps.subList(stages.getLast().firstStep() - stages.getFirst().firstStep(), steps.size());

@@ -19,15 +19,30 @@ import java.util.TreeMap;
  * @param plugins the version of each external plugin whose step types the plan uses, by name
  * @param matchedSecrets the names of the secrets that planning found in the files of each host. Output must be masked
  *     for them, even if no action writes them.
+ * @param hosts the hosts of the cluster by name, so that one host is enough to take over the run
  */
 public record SupplementaryPlanData(
         List<FinallyAction> finalActions,
         List<RecordedProbeResult> probes,
         Map<String, String> secretChecks,
         Optional<SortedMap<String, String>> plugins,
-        Optional<Map<String, List<String>>> matchedSecrets) {
-    public static final SupplementaryPlanData NONE =
-            new SupplementaryPlanData(List.of(), List.of(), Map.of(), Optional.empty(), Optional.empty());
+        Optional<Map<String, List<String>>> matchedSecrets,
+        Optional<SortedMap<String, RecordedHost>> hosts) {
+    public static final SupplementaryPlanData NONE = new SupplementaryPlanData(
+            List.of(), List.of(), Map.of(), Optional.empty(), Optional.empty(), Optional.empty());
+
+    /**
+     * What every host of a run may know about another host. The login settings are not part of it.
+     *
+     * @param addresses the addresses at which another controller may reach the host, in the order of preference
+     * @param groups the groups of the host that have a meaning to a plugin
+     */
+    public record RecordedHost(List<String> addresses, List<String> groups) {
+        public RecordedHost {
+            addresses = List.copyOf(addresses);
+            groups = List.copyOf(groups);
+        }
+    }
 
     /** An action of the {@code finally} section, which runs locally if the run ends in the given state. */
     public record FinallyAction(String step, RunEvent.ExitState outcome, Action action) {}
@@ -58,7 +73,7 @@ public record SupplementaryPlanData(
 
     /** Returns a copy without the probes, which would let a plan that is not trusted ask for more secrets. */
     public SupplementaryPlanData withoutProbes() {
-        return new SupplementaryPlanData(finalActions, List.of(), secretChecks, plugins, matchedSecrets);
+        return new SupplementaryPlanData(finalActions, List.of(), secretChecks, plugins, matchedSecrets, hosts);
     }
 
     /** Returns the name and version of each plugin that the plan uses and that the catalog lacks in that version. */

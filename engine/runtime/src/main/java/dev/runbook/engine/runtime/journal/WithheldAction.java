@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 public record WithheldAction(ActionExecutionPhase direction, List<Trait> traits, int undoActions)
         implements PluginAction {
     /** Replaces a final action of the controller in the plan that a host stores. */
-    static final Action OMITTED_FINALLY_ACTION = new ControllerEvaluatedAction.PrintMessage(
+    public static final Action OMITTED_FINALLY_ACTION = new ControllerEvaluatedAction.PrintMessage(
             "omitted, because only the machine that started the run has this step");
 
     /** A property of the original action. */

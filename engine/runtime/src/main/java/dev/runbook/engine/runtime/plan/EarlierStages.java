@@ -1,10 +1,12 @@
 package dev.runbook.engine.runtime.plan;
 
 import dev.runbook.api.step.HostStateFlag;
-import dev.runbook.api.step.StepExecutionRole;
+import dev.runbook.api.step.StepConditions.StepCategory;
+import dev.runbook.engine.interpreter.stage.StageSplit;
 import dev.runbook.engine.language.RunbookLoadResult;
 import dev.runbook.engine.language.Step;
 import dev.runbook.engine.language.StepBlock;
+import dev.runbook.engine.language.StepSafeguards;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -44,12 +46,12 @@ public final class EarlierStages {
     }
 
     static void applyEffects(Set<HostStateFlag> flags, Step step, RunbookLoadResult.LoadedRunbook source) {
-        var effects = step.call().resolvePreconditionsAndEffects(source.inputs());
-        flags.addAll(effects.sets());
-        flags.removeAll(effects.clears());
-        if (step.call().type().hasRole(StepExecutionRole.CHECKPOINT)) {
-            flags.removeIf(HostStateFlag::isClearedByCheckpoint);
+        if (StageSplit.bindsStage(flags)
+                && !StepSafeguards.mustSucceed(step)
+                && step.call().resolvePreconditionsAndEffects(source.inputs()).nature() != StepCategory.OBSERVES) {
+            flags.add(PlannerFlag.OTHER_STEP_IN_CHANGE);
         }
+        StageSplit.applyEffects(flags, step, source.inputs());
     }
 
     public List<PlannedStep> steps() {

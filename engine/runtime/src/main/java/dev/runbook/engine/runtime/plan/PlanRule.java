@@ -25,6 +25,9 @@ import java.util.function.UnaryOperator;
  * <p>This interface is internal, and may change in any release.
  */
 public interface PlanRule {
+    /** The code of a check that is certain to fail. It rejects a plan even if the step belongs to a later stage. */
+    String CANNOT_PASS = "check-cannot-pass";
+
     /** Returns the problems with a runbook's inputs. Called before any step is planned, if its files are valid. */
     default List<Problem> checkInputs(RunbookLoadResult.LoadedRunbook loaded, ControllerFileAccess files) {
         return List.of();
@@ -32,6 +35,17 @@ public interface PlanRule {
 
     /** Returns a planning failure if a step must not be planned on a host at all. */
     default Optional<StepPlan> findRefusal(Record parameters, StepContext context) {
+        return Optional.empty();
+    }
+
+    /**
+     * Returns a refusal that follows from the order of the steps alone. Only {@code validate} calls this method, with a context
+     * that has no facts. The other methods must refuse the same steps.
+     *
+     * @param actions the actions of a command, or an empty list for any other step
+     */
+    default Optional<StepPlan> findRefusalWithoutFacts(
+            StepType<?> type, Record parameters, List<Action> actions, StepContext context) {
         return Optional.empty();
     }
 

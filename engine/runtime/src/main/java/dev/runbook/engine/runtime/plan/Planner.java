@@ -14,6 +14,7 @@ import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.engine.interpreter.stage.ActionStep;
 import dev.runbook.engine.interpreter.stage.Forecast;
+import dev.runbook.engine.interpreter.stage.StageSplit;
 import dev.runbook.engine.interpreter.stage.StepResult;
 import dev.runbook.engine.language.Concealment;
 import dev.runbook.engine.language.Runbook;
@@ -432,8 +433,12 @@ public final class Planner {
         var where = problem.where() instanceof Problem.ProblemLocation.HostLocation onHost ? onHost.host() : "";
         if (reported.add(where + "\n" + problem.isError() + problem.code() + "\n" + problem.summary())) {
             // The hosts may be in another state when the run reaches a step of the forecast.
-            problems.add(stage.isForecast(position) ? problem.asWarning() : problem);
+            problems.add(stage.isForecast(position) && !isCertain(problem) ? problem.asWarning() : problem);
         }
+    }
+
+    private static boolean isCertain(Problem problem) {
+        return problem.code().equals(PlanRule.CANNOT_PASS);
     }
 
     /** Returns the problems without warnings that duplicate an error. */
@@ -604,7 +609,8 @@ public final class Planner {
                 yield false;
             }
             case StepPlan.PlanningFailure(var causes)
-            when stage.judgedSteps().contains(step.index()) || stage.isForecast(position) -> {
+            when stage.judgedSteps().contains(step.index())
+                    || (stage.isForecast(position) && !isCertain(causes.getFirst())) -> {
                 var reason = concealment.applyTo(causes.getFirst()).summary();
                 currentFailures.put(host, reason);
 
@@ -689,9 +695,7 @@ public final class Planner {
      * back would stop before the tasks that finish the work of its command, such as the start of a service.
      */
     private boolean canFailInRun(Step step) {
-        return limits.mustStop()
-                && !StepSafeguards.mustSucceed(step)
-                && earlierEffects.stream().noneMatch(HostStateFlag::mustChangeOnAllHostsTogether);
+        return limits.mustStop() && !StepSafeguards.mustSucceed(step) && !StageSplit.bindsStage(earlierEffects);
     }
 
     private void recordOutputs(Step step, String host, Map<String, Object> values) {

@@ -5,6 +5,7 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.HostStateFlag;
 import dev.runbook.engine.interpreter.stage.Forecast;
 import dev.runbook.engine.interpreter.stage.Progress;
+import dev.runbook.engine.interpreter.stage.StageSplit;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -48,17 +49,21 @@ public record StageContext(
     }
 
     /** Returns an error if a stage ends at a position where the run must not depend on the controller's results. */
+    Optional<Problem> checkBoundary(int position, Set<HostStateFlag> flags) {
+        return Optional.ofNullable(boundaries.get(position))
+                .filter(_ -> StageSplit.bindsStage(flags))
+                .map(boundary -> refuse(
+                        boundary,
+                        flags.contains(HostStateFlag.COMMITTED)
+                                ? "after the commit"
+                                : "during an outage or an uncommitted change of the cluster"));
+    }
+
+    /** Like {@link #checkBoundary(int, Set)}, but also asks the rules about the predicted facts. */
     Optional<Problem> checkBoundary(int position, Set<HostStateFlag> flags, List<PlanRule> rules, Facts predicted) {
         var boundary = boundaries.get(position);
-        if (boundary == null) {
-            return Optional.empty();
-        }
-        if (flags.stream().anyMatch(HostStateFlag::mustChangeOnAllHostsTogether)) {
-            return Optional.of(refuse(
-                    boundary,
-                    flags.contains(HostStateFlag.COMMITTED)
-                            ? "after the commit"
-                            : "during an outage or an uncommitted change of the cluster"));
+        if (boundary == null || StageSplit.bindsStage(flags)) {
+            return checkBoundary(position, flags);
         }
         for (var rule : rules) {
             var state = rule.findStateThatBindsStage(predicted);
@@ -74,6 +79,6 @@ public record StageContext(
                 boundary.position(),
                 "unsafe-stage-boundary",
                 "a stage cannot end " + when + ", but " + boundary.reason(),
-                "obtain the value before the steps that change the cluster, or move the task into a separate run. To wait for a condition, use `wait-for`");
+                "obtain the value before the steps that change the cluster. If it already comes from there, use it once before those steps, for example in an `assert`. Otherwise, move the task into a separate run. To wait for a condition, use `wait-for`");
     }
 }

@@ -10,13 +10,16 @@ import dev.runbook.engine.runtime.facts.FactProvider;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.availability.SystemStepRule;
 import dev.runbook.etcd.cluster.checks.RestoreLossCheck;
+import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.cluster.facts.PeerUrls;
 import dev.runbook.etcd.cluster.facts.gather.ClusterFactCollector;
 import dev.runbook.etcd.cluster.kms.KmsKeyCheck;
 import dev.runbook.etcd.cluster.snapshot.CachingSnapshotReader;
 import dev.runbook.etcd.operations.members.StopObsoleteStep;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -90,6 +93,19 @@ public final class ClusterFactProvider implements FactProvider {
                         .filter(HostFacts::hasNoControlPlane)
                         .isEmpty(),
                 Set.of());
+    }
+
+    @Override
+    public List<String> listAddresses(Facts facts, String host) {
+        var addresses = new ArrayList<String>();
+        facts.find(ClusterFacts.class).map(cluster -> cluster.hosts().get(host)).ifPresent(found -> {
+            found.member().ifPresent(member -> addresses.addAll(PeerUrls.listRemoteHosts(member.peerUrls())));
+            ApiServerFacts.of(found)
+                    .map(ApiServerFacts::resolveAddresses)
+                    .filter(own -> own.size() == 1)
+                    .ifPresent(addresses::addAll);
+        });
+        return addresses;
     }
 
     /** If a host cannot be queried, the problem is recorded in its facts. */

@@ -141,7 +141,9 @@ class LiveDowntimeTest {
                 .hasSize(3)
                 .allMatch(line -> line.matches(".*cp1: waiting .*; also waiting for cp2, cp3; API downtime: .*"));
         assertThat(transcript.captureLogUntil(270).toString().lines().filter(line -> line.contains("times out in")))
-                .as("each host still warns before its timeout")
-                .hasSize(3);
+                .as("one warning before the timeout names every host")
+                .singleElement()
+                .asString()
+                .contains("cp1, cp2, cp3: waiting ");
     }
 }

@@ -116,6 +116,17 @@ final class ActiveOperation {
         return !warned && isNearDeadline(now);
     }
 
+    /** Returns whether a warning also describes this operation, which then gives no warning of its own. */
+    boolean joinWarning(ProgressMessage warning, Instant now) {
+        var own = toProgressMessage(now, Optional.empty());
+        boolean isAlike = own.action().isPresent()
+                && own.action().equals(warning.action())
+                && own.lastObservation().equals(warning.lastObservation())
+                && own.elapsed().minus(warning.elapsed()).abs().compareTo(LiveRunTracker.LOG_INTERVAL) < 0;
+        warned |= isAlike;
+        return isAlike;
+    }
+
     ProgressMessage takeProgressLogMessage(Instant now, Optional<Duration> downtime) {
         if (isLogMessageDue(now)) {
             nextLogTime = nextLogTime.plus(LiveRunTracker.LOG_INTERVAL);

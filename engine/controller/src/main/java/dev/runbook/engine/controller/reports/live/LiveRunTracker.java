@@ -24,7 +24,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
 /** Tracks what each host of a run is currently doing. Thread-safe. */
@@ -243,21 +242,28 @@ public final class LiveRunTracker implements RunObserver, LiveProgress {
         if (isLogBrief) {
             return pollDeadlineWarnings();
         }
-        return takeDueProgressMessages(
-                (operation, now) -> operation.isLogMessageDue(now) || operation.isTimeoutWarningDue(now));
+        var now = clock.instant();
+        return streamActiveOperations()
+                .filter(each -> each.isLogMessageDue(now) || each.isTimeoutWarningDue(now))
+                .map(each -> each.takeProgressLogMessage(now, computeDowntime(now)))
+                .toList();
     }
 
     @Override
     public synchronized List<ProgressMessage> pollDeadlineWarnings() {
-        return takeDueProgressMessages(ActiveOperation::isTimeoutWarningDue);
-    }
-
-    private List<ProgressMessage> takeDueProgressMessages(BiPredicate<ActiveOperation, Instant> isDue) {
         var now = clock.instant();
-        return streamActiveOperations()
-                .filter(each -> isDue.test(each, now))
-                .map(each -> each.takeProgressLogMessage(now, computeDowntime(now)))
-                .toList();
+        var warnings = new ArrayList<ProgressMessage>();
+        // The hosts of a step start within moments of each other, so one warning covers all that wait alike.
+        for (var operation : streamActiveOperations().toList()) {
+            if (operation.isTimeoutWarningDue(now)) {
+                var warning = operation.takeProgressLogMessage(now, computeDowntime(now));
+                var names = new ArrayList<String>();
+                hosts.forEach((host, other) ->
+                        other.filter(each -> each.joinWarning(warning, now)).ifPresent(_ -> names.add(host)));
+                warnings.add(names.size() > 1 ? warning.withHost(String.join(", ", names)) : warning);
+            }
+        }
+        return warnings;
     }
 
     @Override

@@ -64,6 +64,20 @@ public record ProgressMessage(
         }
     }
 
+    ProgressMessage withHost(String names) {
+        return new ProgressMessage(
+                at,
+                Optional.of(names),
+                action,
+                description,
+                elapsed,
+                deadline,
+                nearDeadline,
+                lastObservation,
+                transfer,
+                downtime);
+    }
+
     /** Returns the description of the running operation, prefixed with "rolling back" during a rollback. */
     String formatDescription() {
         return (action.filter(ActionPosition::undo).isPresent() ? "rolling back: " : "") + description;

@@ -217,7 +217,7 @@ public record BackupEndpointSelector(MemberDialer dialer, Optional<MemberDialer.
 
     private static String suggestRemedy(List<EndpointQueryResult> results) {
         if (results.stream().anyMatch(each -> each.status().isPresent())) {
-            return "start the other members, or specify their endpoints as well";
+            return "start the other members unless a restore has stopped them, or specify their endpoints as well";
         }
         var unreachableReasons = results.stream()
                 .flatMap(each -> each.unreachableReason().stream())

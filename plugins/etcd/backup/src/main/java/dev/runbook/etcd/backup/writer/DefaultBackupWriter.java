@@ -9,6 +9,7 @@ import dev.runbook.engine.crypto.BackupCryptoException;
 import dev.runbook.engine.crypto.EncodingStreams;
 import dev.runbook.engine.crypto.SshSigner;
 import dev.runbook.engine.formats.io.BulkOutputStream;
+import dev.runbook.engine.formats.text.ByteSizeFormatter;
 import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.etcd.backup.BackupJsonCodec;
 import dev.runbook.etcd.backup.BackupManifest;
@@ -37,7 +38,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.util.Locale;
 import java.util.Optional;
 import org.apache.commons.io.output.TeeOutputStream;
 
@@ -217,8 +217,7 @@ public record DefaultBackupWriter(
     public static String formatSummary(BackupManifest manifest) {
         var stored = manifest.stored();
         return String.format(
-                Locale.ROOT,
-                "%s, %.1f MB stored as %s%s",
+                "%s, %s stored as %s%s",
                 switch (manifest.content()) {
                     case BackupManifest.Snapshot snapshot ->
                         "revision " + snapshot.revision()
@@ -229,7 +228,7 @@ public record DefaultBackupWriter(
                     case BackupManifest.Files files ->
                         CountFormatter.format(files.files().size(), "file");
                 },
-                stored.size() / 1e6,
+                ByteSizeFormatter.format(stored.size()),
                 stored.object(),
                 stored.recipients().isEmpty() ? ", not encrypted" : "");
     }

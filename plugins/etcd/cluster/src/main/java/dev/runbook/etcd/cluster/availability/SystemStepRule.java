@@ -31,6 +31,7 @@ import dev.runbook.system.CommitStep;
 import dev.runbook.system.FileStep;
 import dev.runbook.system.RebootStep;
 import dev.runbook.system.SystemdServiceStep;
+import dev.runbook.system.WaitForStep;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -70,6 +71,9 @@ public final class SystemStepRule implements PlanRule {
 
     @Override
     public Optional<StepPlan> findRefusal(Record parameters, StepContext context) {
+        if (parameters instanceof WaitForStep.Parameters wait) {
+            return StoppedServiceWait.findRefusal(wait, context);
+        }
         if (!(parameters instanceof SystemdServiceStep.Parameters service)
                 || service.unit().isEmpty()) {
             return Optional.empty();
@@ -96,13 +100,7 @@ public final class SystemStepRule implements PlanRule {
         return switch (parameters) {
             case Record _ when type.hasRole(StepExecutionRole.CHECKPOINT) -> checkCheckpoint(planned, context);
             case Record _ when planned.actions().stream().noneMatch(Action::changesHostState) -> planned;
-            case Record _
-            when UnsafeToPauseCondition.isInsideOutage(context)
-                    && planned.actions().stream().anyMatch(action -> action.hasEffect(Effect.HasNoUndo.class)) ->
-                context.createPlanningFailure(
-                        "no-undo-in-outage",
-                        "this step runs a command without an undo during an outage of the control plane, so a rollback could not end that outage",
-                        "give the command an `undo` (in a role, the variable `runbook_undo`), or set `read_only: true` if it changes nothing. Otherwise, move it before the services stop, or after their start and the commit");
+            case Record _ when lacksUndoInOutage(planned.actions(), context) -> refuseCommandWithoutUndo(context);
             case RebootStep.Parameters _ -> guardReboot(planned, context);
             case CommandStep.Parameters command ->
                 planned.withActions(
@@ -115,6 +113,33 @@ public final class SystemStepRule implements PlanRule {
                                         .map(action -> addDatabaseLoadTime(action, context))
                                         .toList())));
         };
+    }
+
+    @Override
+    public Optional<StepPlan> findRefusalWithoutFacts(
+            StepType<?> type, Record parameters, List<Action> actions, StepContext general) {
+        var context = ControlPlaneContext.of(general);
+        if (type.hasRole(StepExecutionRole.CHECKPOINT)) {
+            return UnsafeToPauseCondition.findOutage(context).map(SystemStepRule::refuseCheckpoint);
+        }
+        if (parameters instanceof RebootStep.Parameters) {
+            return UnsafeToPauseCondition.findUncommittedRestore(context).map(work -> refuseReboot(work, context));
+        }
+
+        return lacksUndoInOutage(actions, context) ? Optional.of(refuseCommandWithoutUndo(context)) : Optional.empty();
+    }
+
+    private static boolean lacksUndoInOutage(List<Action> actions, ControlPlaneContext context) {
+        return UnsafeToPauseCondition.isInsideOutage(context)
+                && actions.stream().anyMatch(Action::changesHostState)
+                && actions.stream().anyMatch(action -> action.hasEffect(Effect.HasNoUndo.class));
+    }
+
+    private static StepPlan refuseCommandWithoutUndo(ControlPlaneContext context) {
+        return context.createPlanningFailure(
+                "no-undo-in-outage",
+                "this step runs a command without an undo during an outage of the control plane, so a rollback could not end that outage",
+                "give the command an `undo` (in a role, the variable `runbook_undo`), or set `read_only: true` if it changes nothing. Otherwise, move it before the services stop, or after their start and the commit");
     }
 
     public static boolean mayInterruptUnit(Action action) {
@@ -185,21 +210,27 @@ public final class SystemStepRule implements PlanRule {
 
     private static StepPlan checkCheckpoint(PlannedActions planned, ControlPlaneContext context) {
         return UnsafeToPauseCondition.findConditionOnAnyHost(context)
-                .map(work -> (StepPlan) StepPlan.PlanningFailure.createFailure(Problem.onCommandLine(
-                        "unsafe-checkpoint",
-                        "the run cannot pause at a checkpoint while " + work.description(),
-                        work.hint())))
+                .map(SystemStepRule::refuseCheckpoint)
                 .orElse(planned);
+    }
+
+    private static StepPlan refuseCheckpoint(UnsafeToPauseCondition work) {
+        return StepPlan.PlanningFailure.createFailure(Problem.onCommandLine(
+                "unsafe-checkpoint", "the run cannot pause at a checkpoint while " + work.description(), work.hint()));
+    }
+
+    private static StepPlan refuseReboot(UnsafeToPauseCondition work, ControlPlaneContext context) {
+        return context.createPlanningFailure(
+                "unsafe-reboot",
+                "the host cannot be rebooted while " + work.description()
+                        + ", because a reboot could start or stop services that the run has to control",
+                work.hint());
     }
 
     private static StepPlan guardReboot(PlannedActions planned, ControlPlaneContext context) {
         var unfinished = UnsafeToPauseCondition.findConditionOnCurrentHost(context);
         if (unfinished.isPresent()) {
-            return context.createPlanningFailure(
-                    "unsafe-reboot",
-                    "the host cannot be rebooted while " + unfinished.get().description()
-                            + ", because a reboot could start or stop services that the run has to control",
-                    unfinished.get().hint());
+            return refuseReboot(unfinished.get(), context);
         }
         return planned.withActions(RollingRestart.addHealthChecks(context, planned.actions()).stream()
                 .filter(action -> action.direction().appliesToNormalRun())

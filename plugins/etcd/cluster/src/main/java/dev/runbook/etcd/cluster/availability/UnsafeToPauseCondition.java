@@ -45,7 +45,15 @@ record UnsafeToPauseCondition(String description, String hint) {
                 || findUncommittedRestore(context).isPresent();
     }
 
-    private static Optional<UnsafeToPauseCondition> findUncommittedRestore(ControlPlaneContext context) {
+    /** Like {@link #isInsideOutage}, but describes the state. Needs no facts. */
+    static Optional<UnsafeToPauseCondition> findOutage(ControlPlaneContext context) {
+        return findUncommittedRestore(context)
+                .or(() -> Optional.of(new UnsafeToPauseCondition(
+                                "an earlier step keeps etcd or the API servers stopped", AFTER_START))
+                        .filter(_ -> isInsideOutage(context)));
+    }
+
+    static Optional<UnsafeToPauseCondition> findUncommittedRestore(ControlPlaneContext context) {
         return context.isStateFlagSetByEarlierStep(ControlPlaneFlag.SWITCHED)
                         && !context.isStateFlagSetByEarlierStep(HostStateFlag.COMMITTED)
                 ? Optional.of(new UnsafeToPauseCondition(

@@ -16,6 +16,7 @@ import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepPlan.PlannedActions;
 import dev.runbook.engine.jinja.JinjaCondition;
+import dev.runbook.engine.runtime.plan.PlannerFlag;
 import dev.runbook.etcd.cluster.components.ApiServerAddress;
 import dev.runbook.etcd.cluster.components.HeldComponents;
 import dev.runbook.etcd.cluster.components.ServiceRestartChecks;
@@ -44,6 +45,7 @@ import dev.runbook.etcd.core.config.startup.EtcdVersion;
 import dev.runbook.etcd.core.metrics.EtcdMetric;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -112,6 +114,9 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
             List<Limit> metrics) {
         public Parameters {
             version = version.filter(text -> !text.isBlank());
+            if (!Collections.disjoint(present, absent)) {
+                throw new IllegalArgumentException("a key cannot be in both `present` and `absent`");
+            }
             if (hashKv && (members == MemberHealthRequirement.QUORUM || !etcd)) {
                 throw new IllegalArgumentException(
                         "`hash_kv` compares all members, so it requires `etcd: true` and `members: all`");
@@ -176,6 +181,9 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
          */
         private static final Duration METRICS_TIMEOUT = Duration.ofSeconds(10);
 
+        /** The time for a check whose result nothing can change any more. It only allows for a lost request. */
+        private static final Duration DECIDED_TIMEOUT = Duration.ofSeconds(5);
+
         private final Parameters parameters;
         private final ControlPlaneContext context;
         private final Duration deadline;
@@ -219,10 +227,12 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
                         "keys can only be checked on hosts that run an etcd member",
                         "limit this step to hosts that run an etcd member");
             }
-            member.ifPresent(from -> {
-                parameters.present().forEach(key -> addWaitAction(new KeyExistenceProbe(from.access(), key, true)));
-                parameters.absent().forEach(key -> addWaitAction(new KeyExistenceProbe(from.access(), key, false)));
-            });
+            if (checksKeys) {
+                var refusal = verifyKeys(member.orElseThrow());
+                if (refusal.isPresent()) {
+                    return refusal.get();
+                }
+            }
             if (readsMetrics) {
                 actions.add(buildMetricThresholdCheck(member.orElseThrow(), parameters.metrics()));
             }
@@ -247,6 +257,44 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
                             .routineNote(routineNote)
                             .warnings(warnings)
                             .build();
+        }
+
+        /** Returns a refusal if the keys are certain to be wrong. */
+        private Optional<StepPlan> verifyKeys(MemberFacts member) {
+            var timeout = deadline;
+            if (isInOutage(member)) {
+                var refusal = RestoreDirectoryLayout.findRestoredMember(context, member)
+                        .flatMap(restored -> new RestoredKeyCheck(context, restored)
+                                .findRefusal(parameters.present(), parameters.absent()));
+                if (refusal.isPresent()) {
+                    return refusal;
+                }
+                awaitMember(member);
+                timeout = context.isStateFlagSetByEarlierStep(PlannerFlag.OTHER_STEP_IN_CHANGE)
+                        ? context.timeoutOrDefault(DECIDED_TIMEOUT)
+                        : DECIDED_TIMEOUT;
+            }
+            for (var key : parameters.present()) {
+                addWaitAction(new KeyExistenceProbe(member.access(), key, true), timeout);
+            }
+            for (var key : parameters.absent()) {
+                addWaitAction(new KeyExistenceProbe(member.access(), key, false), timeout);
+            }
+            return Optional.empty();
+        }
+
+        /** Returns whether no client is meant to write. */
+        private boolean isInOutage(MemberFacts member) {
+            return context.isStateFlagSetByEarlierStep(ControlPlaneFlag.API_STOPPED) || isUncommittedRestore(member);
+        }
+
+        /** Gives a member that has just started its full time, before a check that has little. */
+        private void awaitMember(MemberFacts member) {
+            if (actions.isEmpty()) {
+                addWaitAction(new MemberStateProbe(
+                        member.access(),
+                        ExpectedMemberState.anyHealthyMember().withToleratedAlarms(findToleratedAlarms(member))));
+            }
         }
 
         /** While one member joins, others may still wait for their turn. Any other run must not succeed without them. */
@@ -486,7 +534,11 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
         }
 
         private void addWaitAction(Probe probe) {
-            actions.add(new WaitForProbeAction(probe, deadline, ActionExecutionPhase.FORWARD));
+            addWaitAction(probe, deadline);
+        }
+
+        private void addWaitAction(Probe probe, Duration timeout) {
+            actions.add(new WaitForProbeAction(probe, timeout, ActionExecutionPhase.FORWARD));
         }
 
         private static Action buildMetricThresholdCheck(MemberFacts member, List<VerifyStep.Limit> limits) {
@@ -500,6 +552,11 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
         }
 
         private void verifyVersion(MemberFacts member, String version) {
+            if (isInOutage(member) && !context.isStateFlagSetByEarlierStep(ControlPlaneFlag.VERSION_CHANGED)) {
+                // A running member does not change its own version.
+                awaitMember(member);
+                addWaitAction(new MemberVersionProbe(member.access(), version, Optional.empty()), DECIDED_TIMEOUT);
+            }
             // etcd sets the cluster version only when every member reports its own version.
             boolean allReachable = context.cluster().countExcludedMembers() == 0;
             var clusterVersion = EtcdVersion.find(version).map(EtcdVersion::toClusterVersion);

@@ -83,7 +83,7 @@ public record ServiceHold(Service service, Optional<String> data, ActionExecutio
         return """
             A run of runbook has stopped %s.
             Do not start anything by hand while that run is unfinished. To finish the run or to take it back, use one of
-            these commands on any machine that has the inventory and SSH access to the hosts:
+            these commands on any machine with SSH access to the hosts. INVENTORY is a file, or this host as USER@HOST:
                 %s
                 %s
             """.formatted(stopped, resume, rollback);

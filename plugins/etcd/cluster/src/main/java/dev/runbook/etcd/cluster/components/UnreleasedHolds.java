@@ -14,7 +14,6 @@ import dev.runbook.engine.transport.Node;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.HostFacts;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -85,19 +84,20 @@ public final class UnreleasedHolds {
     }
 
     private static List<Release> readReleases(Node node, String run) throws NodeUnreachableException {
-        try {
-            return RunOwnershipTransfer.readStoredPlan(node, run)
-                    .map(stored -> listReleases(stored.planned().plan(), node.name()))
-                    .orElse(List.of());
-        } catch (IOException unreadable) {
-            // Another version may have written the plan. `runbook runs --from-node` reports such runs.
-            return List.of();
-        }
+        // The run may know the host by another name than the caller does.
+        return RunOwnershipTransfer.findReadablePlan(node, run)
+                .map(stored -> listReleases(
+                        stored.planned().plan(), stored.findSourceHost().orElse(node.name())))
+                .orElse(List.of());
     }
 
     /** Returns whether a host lacks a component that a run could be holding. Other hosts need no {@link #findOnHost}. */
     public static boolean mayExistOn(HostFacts host, ClusterFacts cluster) {
-        boolean isControlPlane = cluster.hostsInGroup("kube_control_plane").contains(host.host());
+        return mayExistOn(host, cluster.hostsInGroup("kube_control_plane").contains(host.host()));
+    }
+
+    /** Like {@link #mayExistOn(HostFacts, ClusterFacts)}, for a caller that has no inventory. */
+    public static boolean mayExistOn(HostFacts host, boolean isControlPlane) {
         for (var component : ControlPlaneComponent.KUBERNETES_COMPONENTS) {
             var unit = ControlPlaneComponent.unitName(component);
             boolean isExpected = isControlPlane || host.units().containsKey(unit);

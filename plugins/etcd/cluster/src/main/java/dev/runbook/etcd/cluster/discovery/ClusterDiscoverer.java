@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the hosts of one cluster, starting from one host or from a member list. Each address is examined only once.
@@ -47,6 +48,10 @@ public final class ClusterDiscoverer<E extends Exception> {
     private final Map<String, HostObservation> observations = new LinkedHashMap<>();
     private final Map<String, Problem> failures = new LinkedHashMap<>();
     private MemberVisitor visitor = (_, _) -> {};
+    private @Nullable Boolean hasValidLogin;
+    private boolean looksForRun;
+    private Optional<String> namedRun = Optional.empty();
+    private volatile Optional<HoldingRun> holdingRun = Optional.empty();
 
     /**
      * Creates a discoverer that has not examined any host.
@@ -118,6 +123,32 @@ public final class ClusterDiscoverer<E extends Exception> {
         }
     }
 
+    /**
+     * Examines the first host, and returns the run that holds it. Must precede any other call.
+     *
+     * @param named a run to prefer if the host stores it
+     */
+    public Optional<HoldingRun> findHoldingRun(String address, Optional<String> named) throws E {
+        looksForRun = true;
+        namedRun = named;
+        return examineSeed(address) ? holdingRun : Optional.empty();
+    }
+
+    /** Finds the hosts that a run from {@link #findHoldingRun} has recorded. The run must have its own name. */
+    public List<DiscoveredHost> locateHosts(String address, HoldingRun run) throws E {
+        return new RunHostLocator<>(connector, reader, run).locate(address, hasSshConfig);
+    }
+
+    /** Returns false if the login settings are invalid. */
+    private boolean examineSeed(String address) throws E {
+        if (hasValidLogin == null) {
+            // The other hosts are unknown until the first member has responded.
+            ReadOnlyEtcdClient.warmUp();
+            hasValidLogin = examine(List.of(address), HostKeyPolicy.AS_REQUESTED, _ -> {});
+        }
+        return hasValidLogin;
+    }
+
     /** Discovers the cluster, starting from one host. */
     public DiscoveryResult discover(String address) throws E {
         return discover(address, (_, _) -> {});
@@ -125,9 +156,7 @@ public final class ClusterDiscoverer<E extends Exception> {
 
     /** Like {@link #discover(String)}, for a caller that has work to do while hosts do not respond. */
     public DiscoveryResult discover(String address, WaitListener<E> listener) throws E {
-        // The other hosts are unknown until the first member has responded.
-        ReadOnlyEtcdClient.warmUp();
-        if (!examine(List.of(address), HostKeyPolicy.AS_REQUESTED, _ -> {})) {
+        if (!examineSeed(address)) {
             return DiscoveryResult.DiscoveryFailure.INVALID_LOGIN;
         }
         var first = observations.get(address);
@@ -272,11 +301,15 @@ public final class ClusterDiscoverer<E extends Exception> {
         var _ = visits.get();
         recordFailures(gathered.unreachable());
         var lost = new ConcurrentLinkedQueue<Problem>();
+        boolean isSeed = looksForRun && hasValidLogin == null;
         var observed = NodeSet.runInParallel(gathered.facts().hosts().keySet(), address -> {
             var node = connected.node(address);
             var facts = gathered.facts().of(address);
             findMemberWithLeader(facts).ifPresent(member -> visitor.visit(node, member));
             try {
+                if (isSeed) {
+                    holdingRun = HoldingRun.find(node, facts, namedRun);
+                }
                 return Optional.of(new HostObserver(node, facts).observe());
             } catch (NodeUnreachableException e) {
                 lost.add(Problem.onHost(address, "unreachable", e.formatMessageWithoutHost(address), e.advice()));

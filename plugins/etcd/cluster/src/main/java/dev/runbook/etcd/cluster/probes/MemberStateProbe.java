@@ -79,9 +79,10 @@ public record MemberStateProbe(EtcdConnectionConfig access, ExpectedMemberState 
         if (hash == want.hash()) {
             return new ProbeResult.ProbeSuccess();
         }
+        // The member has the expected identity and has reached the revision, so its hash will not change.
         return new ProbeResult.ProbeFailure(
                 "the KV hash at revision " + want.revision() + " is " + hash,
-                false,
+                true,
                 Map.of(ExpectedMemberState.HASH, String.valueOf(hash)));
     }
 

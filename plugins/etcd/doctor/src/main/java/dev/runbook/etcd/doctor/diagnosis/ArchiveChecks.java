@@ -4,6 +4,7 @@ import dev.runbook.api.model.Severity;
 import dev.runbook.etcd.cluster.datadir.RecoverySource;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.core.identity.ClusterId;
+import dev.runbook.etcd.doctor.diagnosis.Diagnosis.Note;
 import dev.runbook.etcd.doctor.evidence.ArchiveEvidence;
 import dev.runbook.etcd.history.archive.ArchiveLoss;
 import dev.runbook.etcd.history.archive.ArchiverStatus;
@@ -27,11 +28,17 @@ record ArchiveChecks(ClusterView cluster, ShellCommandBuilder commands) {
         return cluster.evidence().archive();
     }
 
-    List<String> listNotes() {
-        var notes = new ArrayList<String>();
+    List<Note> listNotes() {
+        var notes = new ArrayList<Note>();
         for (var window : archive().windows()) {
-            notes.add("The continuous backup can recover " + window.describe() + ".");
+            notes.add(new Note(Note.Kind.RECOVERY, "The continuous backup can recover " + window.describe() + "."));
         }
+        notes.addAll(Note.of(Note.Kind.ADVICE, listAdvice()));
+        return notes;
+    }
+
+    private List<String> listAdvice() {
+        var notes = new ArrayList<String>();
         if (!archive().archivers().isEmpty() && archive().windows().isEmpty()) {
             notes.add("The continuous backup cannot recover any point in time.");
         }

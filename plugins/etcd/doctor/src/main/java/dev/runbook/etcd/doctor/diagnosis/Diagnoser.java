@@ -10,6 +10,7 @@ import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.lineage.CurrentCluster;
 import dev.runbook.etcd.cluster.planning.MemberDiagnostics;
+import dev.runbook.etcd.doctor.diagnosis.Diagnosis.Note;
 import dev.runbook.etcd.doctor.evidence.ComponentState;
 import dev.runbook.etcd.doctor.evidence.Evidence;
 import dev.runbook.etcd.doctor.evidence.ServiceObservation.RunningProcess;
@@ -185,13 +186,16 @@ public final class Diagnoser {
                 .toList();
         var status = determineClusterStatus(causes);
 
-        var notes = new ArrayList<>(runs.listNotes());
-        cluster.reachableHosts().forEach(host -> notes.addAll(new HostChecks(cluster, commands, host).listNotes()));
-        Stream.of(certificates.listNotes(), latency.listNotes(), services.listNotes())
-                .forEach(notes::addAll);
+        var notes = new ArrayList<>(Note.of(Note.Kind.ADVICE, runs.listNotes()));
+        cluster.reachableHosts()
+                .forEach(host -> notes.addAll(
+                        Note.of(Note.Kind.BACKGROUND, new HostChecks(cluster, commands, host).listNotes())));
         Stream.of(
-                        listClusterNotes(),
-                        DataDirectoryChecks.describeSearches(cluster),
+                        Note.of(Note.Kind.ADVICE, certificates.listNotes()),
+                        Note.of(Note.Kind.ADVICE, latency.listNotes()),
+                        Note.of(Note.Kind.BACKGROUND, services.listNotes()),
+                        Note.of(Note.Kind.ADVICE, listClusterNotes()),
+                        Note.of(Note.Kind.BACKGROUND, DataDirectoryChecks.describeSearches(cluster)),
                         new WalChecks(cluster).listNotes(),
                         new ArchiveChecks(cluster, commands).listNotes())
                 .forEach(notes::addAll);

@@ -7,10 +7,31 @@ import java.util.List;
  *
  * @param verdict one line that states whether the cluster works
  * @param causes the root causes in the order in which to fix them, with the warnings last
- * @param notes observations that need no action now, as complete sentences
+ * @param observations what needs no action now
  */
 public record Diagnosis(
-        ClusterStatus status, String verdict, List<HostSummary> hosts, List<Cause> causes, List<String> notes) {
+        ClusterStatus status, String verdict, List<HostSummary> hosts, List<Cause> causes, List<Note> observations) {
+    /** An observation in complete sentences. */
+    public record Note(Kind kind, String text) {
+        public enum Kind {
+            /** Something to consider or to plan. */
+            ADVICE,
+            /** The points in time that can be recovered. */
+            RECOVERY,
+            /** A fact that asks for nothing, and matters only while something is wrong. */
+            BACKGROUND
+        }
+
+        static List<Note> of(Kind kind, List<String> texts) {
+            return texts.stream().map(text -> new Note(kind, text)).toList();
+        }
+    }
+
+    /** Returns the text of every observation. */
+    public List<String> notes() {
+        return observations.stream().map(Note::text).toList();
+    }
+
     public enum ClusterStatus {
         HEALTHY,
         /** The cluster works, but a detected problem will lead to a failure later. */
@@ -26,10 +47,10 @@ public record Diagnosis(
     public Diagnosis {
         hosts = List.copyOf(hosts);
         causes = List.copyOf(causes);
-        notes = List.copyOf(notes);
+        observations = List.copyOf(observations);
     }
 
     Diagnosis withCauses(List<Cause> others) {
-        return new Diagnosis(status, verdict, hosts, others, notes);
+        return new Diagnosis(status, verdict, hosts, others, observations);
     }
 }

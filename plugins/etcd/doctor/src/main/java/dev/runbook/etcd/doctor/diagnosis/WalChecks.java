@@ -2,6 +2,7 @@ package dev.runbook.etcd.doctor.diagnosis;
 
 import dev.runbook.etcd.cluster.wal.WalReach;
 import dev.runbook.etcd.core.history.LogClock;
+import dev.runbook.etcd.doctor.diagnosis.Diagnosis.Note;
 import dev.runbook.etcd.doctor.evidence.LatestBackup;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,20 +35,28 @@ record WalChecks(ClusterView cluster) {
         return streamLogs().anyMatch(log -> log.isOfCluster(backup.data().clusterId()));
     }
 
-    List<String> listNotes() {
-        var notes = new ArrayList<String>();
-        findLongestLog().ifPresent(log -> notes.add(describe(log)));
+    List<Note> listNotes() {
+        var notes = new ArrayList<Note>();
+        // The reach of the log matters to a user who asks about backups.
+        var kind = cluster.evidence().backup().isPresent() ? Note.Kind.RECOVERY : Note.Kind.BACKGROUND;
+        findLongestLog().ifPresent(log -> notes.add(new Note(kind, describe(log))));
         cluster.evidence().backup().flatMap(LatestBackup::shipped).ifPresent(shipped -> {
-            shipped.windows().forEach(window -> notes.add("The shipped log can recover " + window.describe() + "."));
-            shipped.warnings().forEach(warning -> notes.add("In the store, " + Cause.toEvidence(warning) + "."));
+            shipped.windows()
+                    .forEach(window -> notes.add(
+                            new Note(Note.Kind.RECOVERY, "The shipped log can recover " + window.describe() + ".")));
+            shipped.warnings()
+                    .forEach(warning ->
+                            notes.add(new Note(Note.Kind.ADVICE, "In the store, " + Cause.toEvidence(warning) + ".")));
         });
         if (hasLog()
                 && cluster.evidence()
                         .backup()
                         .filter(backup -> !hasLogOf(backup))
                         .isPresent()) {
-            notes.add("The write-ahead log does not continue the latest backup, which is from before a restore or from"
-                    + " another cluster.");
+            notes.add(
+                    new Note(
+                            Note.Kind.ADVICE,
+                            "The write-ahead log does not continue the latest backup, which is from before a restore or from another cluster."));
         }
         return notes;
     }

@@ -25,8 +25,12 @@ class HealthReportPageTest {
         var step = new NextStep("<b>", List.of("ssh <b>"), "<b>");
         var cause =
                 new Cause(CauseKind.UNKNOWN, Severity.ERROR, List.of("cp1"), "<b>", List.of("log: <b>"), List.of(step));
-        var diagnosis =
-                new Diagnosis(Diagnosis.ClusterStatus.DEGRADED, "<b>", List.of(), List.of(cause), List.of("<b>"));
+        var diagnosis = new Diagnosis(
+                Diagnosis.ClusterStatus.DEGRADED,
+                "<b>",
+                List.of(),
+                List.of(cause),
+                List.of(new Diagnosis.Note(Diagnosis.Note.Kind.ADVICE, "<b>")));
         assertThat(HealthReportPage.render(diagnosis, members, List.of(members), AT, AT))
                 .contains(
                         "aria-label=\"&quot;&gt;&lt;b&gt;: not measured\"",

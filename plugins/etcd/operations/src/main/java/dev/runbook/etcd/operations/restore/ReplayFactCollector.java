@@ -311,14 +311,16 @@ final class ReplayFactCollector {
         notes.add("last change kept: " + around.lastKept.map(format).orElse("none after the snapshot"));
         notes.add("first change dropped: " + around.firstDropped.map(format).orElse("none"));
         // Even a cluster without a visible leader may accept writes, now or before the restore.
-        notes.add("lost compared with now: " + CountFormatter.format(around.writes, "write") + " and "
-                + CountFormatter.format(around.deletions, "deletion")
-                + " up to revision " + window.lastRevision() + ", and any later write"
+        notes.add("lost compared with now: every write after this point"
                 // That history repeats the revisions, and the window has none of its writes.
                 + (isEndedHistory || window.source().copy().isPresent()
                         ? ", including every write since this history was replaced"
                         : "")
-                + (around.routine > 0 ? ", not counting Kubernetes Leases and Events" : ""));
+                + ". The log ends at revision " + window.lastRevision() + " and shows "
+                + CountFormatter.format(around.writes, "write") + " and "
+                + CountFormatter.format(around.deletions, "deletion")
+                + (around.routine > 0 ? " besides Kubernetes Leases and Events" : "")
+                + ", but there may be later writes");
         long accessChanges = window.countAccessChangesAfter(index);
         if (accessChanges > 0) {
             notes.add("also dropped: " + CountFormatter.format(accessChanges, "request")

@@ -61,13 +61,18 @@ class ManualStartTest {
         assertThat(fleet.view()).isEqualTo(before);
         assertThat(outcome).isInstanceOfSatisfying(RunOutcome.RolledBackOutcome.class, rolledBack -> {
             var notes = rolledBack.remainingChanges().stream().filter(note -> note.contains(WRITES_NOTE));
-            assertThat(notes).hasSize(3).allSatisfy(note -> {
-                var host = fleet.node(note.substring(0, note.indexOf(':')));
-                var path = note.substring(note.indexOf(WRITES_NOTE) + WRITES_NOTE.length());
-                var retained = host.fileSystem().findContent(path + "/member").orElseThrow();
-                assertThat(fleet.cluster.hasTakenWrites(SimulatedEtcdMember.of(retained)))
-                        .isTrue();
-            });
+            var note = assertThat(notes).singleElement().actual();
+            var path = note.substring(note.indexOf(WRITES_NOTE) + WRITES_NOTE.length());
+            assertThat(note.substring(0, note.indexOf(':')).split(", "))
+                    .hasSize(3)
+                    .allSatisfy(host -> {
+                        var retained = fleet.node(host)
+                                .fileSystem()
+                                .findContent(path + "/member")
+                                .orElseThrow();
+                        assertThat(fleet.cluster.hasTakenWrites(SimulatedEtcdMember.of(retained)))
+                                .isTrue();
+                    });
         });
     }
 

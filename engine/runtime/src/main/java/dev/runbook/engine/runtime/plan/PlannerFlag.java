@@ -1,0 +1,22 @@
+package dev.runbook.engine.runtime.plan;
+
+import dev.runbook.api.step.HostStateFlag;
+
+/** The conditions that the planner derives from the order of the steps. */
+public enum PlannerFlag implements HostStateFlag {
+    /**
+     * A step with effects that no plugin predicts, such as a command, has run in the middle of a change of the
+     * cluster. The data of the cluster may then differ from what the plugin's own steps have left.
+     */
+    OTHER_STEP_IN_CHANGE;
+
+    @Override
+    public boolean mustChangeOnAllHostsTogether() {
+        return false;
+    }
+
+    @Override
+    public boolean isClearedByCheckpoint() {
+        return false;
+    }
+}
