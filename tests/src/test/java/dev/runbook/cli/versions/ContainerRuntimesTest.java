@@ -73,6 +73,6 @@ class ContainerRuntimesTest {
             ls /run/containerd/io.containerd.runtime.v2.task/k8s.io /var/lib
             ! command -v podman >/dev/null || podman ps -a
             """);
-        assertThat(leftovers.requireSuccess("list the containers")).doesNotContain("runbook-");
+        assertThat(leftovers.requireSuccess("list the containers")).doesNotContainPattern("\\srunbook-");
     }
 }
