@@ -51,6 +51,31 @@ class ContainerRuntimesTest {
         }
     }
 
+    @Tag("thorough")
+    @Test
+    void dropsWritesInLogOnRequest() throws IOException {
+        try (var fleet = TestCluster.startStaticPod(RuntimeKind.DIGEST)) {
+            fleet.putKey("/kept", "committed");
+            fleet.runEtcdctl(fleet.nodes().getFirst(), "defrag").requireSuccess("commit the database");
+            crashAfterWrite(fleet);
+
+            var restored = openShell(fleet).run("runbook apply restore-lost-quorum HOSTS -e database_only=true");
+
+            assertThat(restored.toString()).contains("log-not-applied");
+            assertThat(fleet.getValue("/kept")).contains("committed");
+            assertThat(fleet.getValue("/last")).isEmpty();
+        }
+    }
+
+    private static void crashAfterWrite(TestCluster fleet) {
+        fleet.putKey("/last", "acknowledged");
+        fleet.nodes()
+                .getFirst()
+                .exec(
+                        "systemctl stop kubelet; pkill -KILL -x etcd; ! grep -q acknowledged /var/lib/etcd/member/snap/db")
+                .requireSuccess("kill the member while only its log has the write");
+    }
+
     private OperatorShell openShell(TestCluster fleet) throws IOException {
         var shell = new OperatorShell(directory);
         shell.define(
@@ -62,9 +87,7 @@ class ContainerRuntimesTest {
 
     private static void recoverFromCrash(TestCluster fleet, OperatorShell shell) {
         var host = fleet.nodes().getFirst();
-        fleet.putKey("/last", "acknowledged");
-        host.exec("systemctl stop kubelet; pkill -KILL -x etcd; ! grep -q acknowledged /var/lib/etcd/member/snap/db")
-                .requireSuccess("kill the member while only its log has the write");
+        crashAfterWrite(fleet);
 
         shell.run("runbook apply restore-lost-quorum HOSTS");
 
