@@ -74,6 +74,8 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
@@ -197,6 +199,7 @@ class ShippedWeekTest {
 
     @ParameterizedTest
     @Tag("thorough")
+    @Execution(ExecutionMode.CONCURRENT)
     @CsvSource({"RCLONE, 2", "GARAGE, 3", "SEAWEEDFS, 4", "MINIO, 5"})
     void replaysReportedPeriodsOnEveryDay(LocalS3.Product product, long seed) throws Exception {
         runWeek(product, seed + Long.getLong("seed", 0), /* checksEveryDay= */ true);
