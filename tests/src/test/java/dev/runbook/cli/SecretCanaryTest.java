@@ -21,6 +21,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * canary must not have appeared in any output, in any file of the controller or the host, or in the process list.
  */
 @Tag("slow")
+@Order(2) // a long class
 class SecretCanaryTest {
     private static final String RUNBOOK = """
         name: Use a secret everywhere

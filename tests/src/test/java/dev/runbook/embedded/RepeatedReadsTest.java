@@ -25,11 +25,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a run which has waited repeats the reads on which its remaining tasks rest. */
+@Order(2) // a long class
 class RepeatedReadsTest extends LocalShellsTestBase {
     /** Each plan and each resume would gather the facts again, with dozens of processes. */
     private static final String PLAY = "- hosts: a\n  gather_facts: false\n  tasks:\n";

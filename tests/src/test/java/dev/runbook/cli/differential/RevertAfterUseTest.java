@@ -15,6 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Takes back runs after services have written data, and after others have installed packages. */
 @Tag("slow")
+@Order(2) // a long class
 class RevertAfterUseTest {
     private final List<String> output = new CopyOnWriteArrayList<>();
     private IsolatedHost host;

@@ -29,6 +29,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.LongStream;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 @Tag("sweep")
+@Order(2) // a long class
 class RevertSequencesTest {
     private static final long FIRST_SEED = Long.getLong("seed", 1);
     private static final int SEQUENCES = Integer.getInteger("sequences", Sweep.IS_COMPLETE ? 8 : 4);

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests that a recovery from lost quorum keeps the data on the hosts, and that failures on that path are survived. */
 @Tag("fleet")
 @SuppressWarnings("NullAway.Init") // set by start
+@Order(2) // a long class
 class RecoveryOnHostTest {
     private static final String DATA = "/var/lib/etcd/default";
     private static final String KILL = "systemctl kill -s KILL etcd || :; systemctl stop etcd";

@@ -14,7 +14,8 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  *
  * <p>A free worker of JUnit takes the first class whose resource lock is free. The kubeadm classes share a lock and come
  * first, so the worker that finishes one of them continues with the next. The other workers take the classes with
- * containers, then the slow classes, and then the rest. {@link Order} moves a class to the front of its group.
+ * containers, then the slow classes, and then the rest. {@link Order} moves a class to the front of its group,
+ * and makes it count as slow.
  */
 public final class LongestFirstOrderer extends ClassOrderer.OrderAnnotation {
     private enum Group {
@@ -54,6 +55,6 @@ public final class LongestFirstOrderer extends ClassOrderer.OrderAnnotation {
         if (tags.contains("fleet")) {
             return Group.CONTAINERS;
         }
-        return tags.contains("slow") ? Group.SLOW : Group.FAST;
+        return tags.contains("slow") || descriptor.isAnnotated(Order.class) ? Group.SLOW : Group.FAST;
     }
 }
