@@ -44,6 +44,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -109,6 +111,7 @@ class RunDecisionTest {
      * (c). A slash begins another stage, and the first of two stages has an {@code always} section.
      */
     @ParameterizedTest
+    @Execution(ExecutionMode.CONCURRENT) // otherwise, the later modules would wait for this test alone
     @ValueSource(strings = {"vpucu", "ukucu", "uxu", "ukxu", "xkuc", "u/x", "x/u"})
     void keepsThePrinciplesInEveryReachableState(String letters) {
         stages = List.of(letters.split("/"));

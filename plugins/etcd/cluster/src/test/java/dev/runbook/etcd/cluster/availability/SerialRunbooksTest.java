@@ -115,6 +115,9 @@ class SerialRunbooksTest {
         // Skip the first two journal records, which are written before the plan is stored on the hosts.
         for (int records = 3; records < faultFree.records().size(); records++) {
             for (boolean hostsContinue : List.of(false, true)) {
+                if (!Sweep.includes(records + (hostsContinue ? 0 : 1))) {
+                    continue;
+                }
                 var kill = new ProcessCrash(records, hostsContinue, RecoveryCommand.RESUME, true);
                 var run = new FailureScenarioExecution(plan, FailureScenario.of(kill), context).run();
 

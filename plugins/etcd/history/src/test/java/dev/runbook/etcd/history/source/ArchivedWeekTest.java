@@ -50,6 +50,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Runs the archiver on three real members through a week of faults, in which the disk of one member is between 70 and
@@ -59,6 +61,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @SuppressWarnings("NullAway.Init") // set before the test
 @Order(1) // a long class
+@Execution(ExecutionMode.CONCURRENT) // otherwise, the later modules would wait for this class alone
 class ArchivedWeekTest {
     /** Without a limit, a busy machine would starve the archivers, and the writes would never end. */
     private static final int MAX_WRITES_DURING_RUNS = 150;

@@ -35,7 +35,7 @@ class KubeletRestartTest {
     void completesRunDespiteKubeletRestarts(RestoreScenario setting) throws IOException {
         var plan = setting.plan(directory);
         var reference = ReferenceRun.of(setting, plan);
-        for (int number = 1; number < reference.events().size(); number++) {
+        for (int number = setting.firstCase() + 1; number < reference.events().size(); number += setting.stride()) {
             var fleet = new MemoryFleet(setting.facts());
             var events = new ArrayList<RunEvent>();
             int after = number;

@@ -46,6 +46,11 @@ enum RestoreScenario {
         return this == FILES ? 1 : Sweep.STRIDE;
     }
 
+    /** Returns the index of the first case that runs. In a sample, similar scenarios get different cases. */
+    int firstCase() {
+        return ordinal() % stride();
+    }
+
     /** Returns the faults to inject at an action. In a sample, neighbouring hosts get different faults for the same action. */
     List<InjectedFaultType> selectFaults(Collection<InjectedFaultType> faults, Plan plan, String host, int action) {
         int position = List.copyOf(plan.hosts()).indexOf(host) + action;

@@ -11,6 +11,7 @@ import dev.runbook.engine.runtime.simulator.InjectedFaultType;
 import dev.runbook.etcd.cluster.testing.MemoryFleet;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -104,8 +105,17 @@ class ResumeTest {
         var plan = setting.plan(directory);
         var host = plan.hosts().getLast();
         int last = MemoryFleet.actionsBeforeCommit(setting.facts(), plan, host) - 1;
+        var reference = new MemoryFleet(setting.facts());
+        reference.node(host).faultInjector().injectFaultAt(last, InjectedFaultType.FAILED_BEFORE);
+        var events = new ArrayList<RunEvent>();
+        reference.apply(plan, events::add, _ -> {});
+        int forward = (int) events.stream()
+                .takeWhile(event -> !(event instanceof RunEvent.RollbackBegan))
+                .count();
+        assertThat(events).as("the events of a run that rolls back").hasSizeGreaterThan(forward);
+
         boolean crashed = true;
-        for (int prefix = 2; crashed; prefix += 2) {
+        for (int prefix = forward + 1; crashed; prefix += 2) {
             var fleet = new MemoryFleet(setting.facts());
             var before = fleet.view();
             fleet.node(host).faultInjector().injectFaultAt(last, InjectedFaultType.FAILED_BEFORE);

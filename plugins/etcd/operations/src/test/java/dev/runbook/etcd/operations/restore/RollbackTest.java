@@ -83,7 +83,7 @@ class RollbackTest {
     void finishesRollbackAfterCrashDuringRollback(RestoreScenario setting) throws IOException {
         var plan = setting.plan(directory);
         int forward = countEventsBeforeCommit(setting, plan);
-        for (int prefix = 1; ; prefix++) {
+        for (int prefix = setting.firstCase() + 1; ; prefix += setting.stride()) {
             var fleet = new MemoryFleet(setting.facts());
             var before = fleet.view();
             var journal = new MemoryJournal();
@@ -205,9 +205,9 @@ class RollbackTest {
                 .faultInjector()
                 .injectFaultAt(lastActionBeforeCommit(setting, plan, host), InjectedFaultType.FAILED_BEFORE);
         referenceFleet.apply(plan);
-        for (int number = 0;
+        for (int number = setting.firstCase();
                 number < referenceFleet.node(host).executedActions().size();
-                number++) {
+                number += setting.stride()) {
             var fleet = new MemoryFleet(setting.facts());
             var before = fleet.view();
             fleet.node(host).faultInjector().injectFaultAt(number, InjectedFaultType.NODE_DIES);

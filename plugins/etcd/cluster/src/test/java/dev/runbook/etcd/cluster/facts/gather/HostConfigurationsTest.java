@@ -2,6 +2,7 @@ package dev.runbook.etcd.cluster.facts.gather;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.Sweep;
 import dev.runbook.api.model.Problem;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberConfigSource;
@@ -32,8 +33,9 @@ import org.junit.jupiter.api.Test;
  * of attempts and {@code -Dconfigurations.seed} to change the seed.
  */
 @Tag("slow")
+@Tag("sweep")
 class HostConfigurationsTest {
-    private static final int ATTEMPTS = Integer.getInteger("configurations", 2_000);
+    private static final int ATTEMPTS = Integer.getInteger("configurations", 2_000 / Sweep.STRIDE);
     private static final long SEED = Long.getLong("configurations.seed", 20_261_127L);
     /** The fuzz test edits only one in this many configurations, because editing takes ten times as long as parsing. */
     private static final int EDIT_INTERVAL = 8;
