@@ -15,6 +15,8 @@
 
   <properties>
     <test.jar.skip>false</test.jar.skip>
+    <!-- RunDecisionTest hashes and compares many records, which is several times slower without the optimizing compiler. -->
+    <test.jvm>@../../src/dist/java.options -Xms512m -Xmn384m -XX:MaxInlineLevel=6 -XX:FreqInlineSize=150 -XX:InlineSmallCode=1000</test.jvm>
     <!-- Many tests wait for processes, timeouts or the disk. -->
     <test.classesPerCore>2</test.classesPerCore>
   </properties>

@@ -54,7 +54,8 @@ class HostConfigurationsTest {
                 int first = thread;
                 running.add(pool.submit(() -> {
                     for (int number = first; number < ATTEMPTS; number += threads) {
-                        checkSeed(SEED + number);
+                        // Neighbouring seeds choose the same kind of host, so a sample spans the whole range.
+                        checkSeed(SEED + (long) number * Sweep.STRIDE);
                     }
                 }));
             }
