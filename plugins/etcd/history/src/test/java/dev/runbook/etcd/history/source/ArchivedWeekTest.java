@@ -363,8 +363,8 @@ class ArchivedWeekTest {
         // A follower that has not yet begun its next segment would take 64 MB after the measurement.
         readAllKeys(c.member());
         c.runShell("""
-                timeout 60 sh -c 'until find data/member/wal -name "*.tmp" -size +60M | grep -q .; do sleep 0.1; done'
-                touch images
+            timeout 60 sh -c 'until find data/member/wal -name "*.tmp" -size +60M | grep -q .; do sleep 0.1; done'
+            touch images
             size=$((%d - $(df -k --output=used . | tail -n 1) + $(du -k images | cut -f 1)))
             truncate -s ${size}K images; fallocate -l ${size}K images
             """.formatted(DISK_KIB * percent / 100));

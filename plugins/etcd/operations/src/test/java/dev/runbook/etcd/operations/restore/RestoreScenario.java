@@ -47,6 +47,7 @@ enum RestoreScenario {
     }
 
     /** Returns the index of the first case that runs. In a sample, similar scenarios get different cases. */
+    @SuppressWarnings("EnumOrdinal") // any order of the scenarios will do
     int firstCase() {
         return ordinal() % stride();
     }
