@@ -102,6 +102,11 @@ class CommandReferenceTest {
         plan p.yml localhost --limit localhost     | plan p.yml -i localhost --limit localhost
         history 1200                               |
         apply site@2.yml -l localhost              |
+        runs root@cp1                              | runs -i root@cp1
+        rollback localhost root@cp1                | rollback localhost -i root@cp1
+        resume RUN --from-node root@cp1            | resume -i root@cp1 RUN --from-node root@cp1
+        resume localhost                           |
+        runs clean localhost                       |
         unlock root@cp1                            |
         """)
     void treatsOnlyHostOperandAsInventory(String typed, @Nullable String expected) {

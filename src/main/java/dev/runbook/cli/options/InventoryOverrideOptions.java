@@ -12,7 +12,7 @@ public final class InventoryOverrideOptions {
             converter = UnresolvedPathConverter.class,
             paramLabel = "FILE",
             description =
-                    "An inventory that contains the hosts of the run. Can be repeated. Default: the inventories that"
+                    "An inventory that contains the hosts of the run, or one of them as [USER@]HOST. Can be repeated. Default: the inventories that"
                             + " the run used.")
     List<Path> inventories = new ArrayList<>();
 

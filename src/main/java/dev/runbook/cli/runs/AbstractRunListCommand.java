@@ -31,7 +31,7 @@ abstract sealed class AbstractRunListCommand extends AbstractConnectingCommand
             names = "--from-node",
             paramLabel = "HOST",
             description = "List the runs recorded on HOST and show how to take them over, for example after losing the"
-                    + " machine that started them. Requires -i.")
+                    + " machine that started them. With -i [USER@]HOST, that host is the default.")
     @Nullable
     String fromNode;
 

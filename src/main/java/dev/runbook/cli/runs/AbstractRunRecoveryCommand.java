@@ -45,7 +45,7 @@ abstract sealed class AbstractRunRecoveryCommand extends AbstractConnectingComma
             paramLabel = "HOST",
             description =
                     "Take over the run using the journals on its hosts, if this machine does not have the journal of"
-                            + " the run. HOST is any host of the run. Requires -i.")
+                            + " the run. HOST is any host of the run. With -i [USER@]HOST, that host is the default.")
     @Nullable
     String fromNode;
 
@@ -53,8 +53,8 @@ abstract sealed class AbstractRunRecoveryCommand extends AbstractConnectingComma
             names = "--trust-plan",
             paramLabel = "SHA256",
             description = "Trust the plan with this checksum, which --from-node has read from a host, to act on the"
-                    + " controller and on hosts that have no copy of the plan. A command that needs this option"
-                    + " prints what to review and the checksum.")
+                    + " controller and on hosts that have no copy of the plan. On a terminal, the command asks"
+                    + " instead. Otherwise, it prints what to review and the checksum.")
     @Nullable
     String trustedPlan;
 

@@ -16,6 +16,7 @@ import dev.runbook.engine.language.AnsibleContent;
 import dev.runbook.engine.language.RunbookLoadResult.LoadedRunbook;
 import dev.runbook.engine.language.Step;
 import dev.runbook.engine.language.StepSafeguards;
+import dev.runbook.engine.language.StepWhenCondition;
 import dev.runbook.engine.language.bind.StepInvocation;
 import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.language.expression.ExpressionScope;
@@ -115,14 +116,17 @@ public final class FactFreeCheck {
             var scope = new ExpressionScope(host, loaded.inputs(), Map.of(), run.id());
             var holds =
                     step.when().map(when -> when.evaluate(scope)).orElse(new ParameterBindingResult.BoundValue<>(true));
-            if (holds instanceof ParameterBindingResult.BindFailure<Boolean>(var causes) && !mayFail) {
-                problems.addAll(causes);
+            // The interpreter has evaluated all parts of its steps except those that need the outputs of other steps.
+            boolean isInterpreted = step.when().orElse(null) instanceof StepWhenCondition.TaskCondition;
+            if (holds instanceof ParameterBindingResult.BindFailure<Boolean>(var causes)) {
+                knowsFlags &= !StepSafeguards.isClusterWide(step);
+                problems.addAll(mayFail || isInterpreted ? List.of() : causes);
             }
             if (holds.equals(new ParameterBindingResult.BoundValue<>(true))
                     && !loaded.unreachable().contains(host.name())) {
                 runs = true;
                 if (!mayFail && isKnown(step.call().references())) {
-                    problems.addAll(findRefusal(step, step.call(), scope));
+                    problems.addAll(findRefusal(step, step.call(), scope, isInterpreted));
                 }
                 if (step.runOnce()) {
                     break;
@@ -146,9 +150,10 @@ public final class FactFreeCheck {
                         || (knowsVariables && !name.startsWith("steps.")));
     }
 
-    private <P extends Record> List<Problem> findRefusal(Step step, StepInvocation<P> call, ExpressionScope scope) {
+    private <P extends Record> List<Problem> findRefusal(
+            Step step, StepInvocation<P> call, ExpressionScope scope, boolean isInterpreted) {
         return switch (call.bindParameters(scope)) {
-            case ParameterBindingResult.BindFailure<P>(var causes) -> causes;
+            case ParameterBindingResult.BindFailure<P>(var causes) -> isInterpreted ? List.of() : causes;
             case ParameterBindingResult.BoundValue<P>(P parameters) -> {
                 var host = loaded.findDelegateHost(step).orElse(scope.host()).name();
                 var context = createContext(host, step, run, files, knowsFlags ? Set.copyOf(flags) : Set.of());

@@ -31,7 +31,7 @@ final class StoppedServiceWait {
                         cluster,
                         host -> ApiServerAddress.of(host).map(ApiServerAddress::url).stream()
                                 .toList())) {
-            return Optional.of(refuse("the API server", "start-apiserver", context));
+            return Optional.of(refuseWait(context, "the API server", "start-apiserver"));
         }
         if (context.isStateFlagSetByEarlierStep(ControlPlaneFlag.MEMBER_STOPPED)
                 && waitsFor(
@@ -40,7 +40,7 @@ final class StoppedServiceWait {
                         context,
                         cluster,
                         host -> host.member().map(MemberFacts::clientUrls).orElse(List.of()))) {
-            return Optional.of(refuse("etcd", "start-etcd", context));
+            return Optional.of(refuseWait(context, "etcd", "start-etcd"));
         }
         return Optional.empty();
     }
@@ -83,7 +83,7 @@ final class StoppedServiceWait {
                 || (name.equals(host) && url.endsWith(":" + target.getPort()));
     }
 
-    private static StepPlan refuse(String service, String start, StepContext context) {
+    private static StepPlan refuseWait(StepContext context, String service, String start) {
         return context.createPlanningFailure(
                 PlanRule.CANNOT_PASS,
                 "this step waits for " + service + ", which an earlier step keeps stopped",

@@ -4,7 +4,6 @@ import static dev.runbook.etcd.cluster.facts.ControlPlaneComponent.API_SERVER;
 import static dev.runbook.etcd.cluster.facts.ControlPlaneComponent.ETCD;
 
 import dev.runbook.etcd.cluster.components.ApiServerAddress;
-import dev.runbook.etcd.cluster.datadir.DataDiskChecks;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.HostFacts;
@@ -340,11 +339,7 @@ public final class Diagnoser {
                     "The clock of this machine differs from the clocks of all hosts, so the pre-flight checks reject a"
                             + " run.");
         }
-        for (var host : cluster.etcdHosts()) {
-            host.member().stream()
-                    .flatMap(member -> DataDiskChecks.findMemoryWarnings(host.host(), member).stream())
-                    .forEach(warning -> notes.add("On " + host.host() + ", " + warning.summary() + "."));
-        }
+
         if (!listApiServerHostsWithUnknownAddress().isEmpty()) {
             notes.add("The API server on " + String.join(", ", listApiServerHostsWithUnknownAddress())
                     + " was not checked, because it is neither a static pod nor a systemd unit of its own.");
