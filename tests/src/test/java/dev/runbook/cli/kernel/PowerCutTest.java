@@ -65,7 +65,9 @@ class PowerCutTest {
 
     private static final List<Point> RESTORE_POINTS = List.of(
             new Point("upload", "/usr/bin/mv after 1 '*snapshot.db'", "resume"),
-            new Point("restored", "/usr/bin/mv after 1 '*new.part*'", "resume"),
+            new Point("moved", "/usr/bin/mv after 1 '*new.part/member/snap/db'", "resume"),
+            new Point("truncated", "/usr/bin/truncate after 1 '*new.part/member/snap/db'", "resume"),
+            new Point("restored", "/usr/bin/mv after 1 '*new.part?./new'", "resume"),
             new Point("stopped", "/usr/bin/systemctl after 1 'stop*etcd*'", "rollback"),
             new Point("configuration", "/usr/bin/mv after 1 '*./etcd'", "rollback"),
             new Point("before-renames", "/usr/bin/mv before 1 '*./member'", "resume"),

@@ -166,6 +166,8 @@ record LocalActionExecutor(RemoteShellNode node, SharedFileRegistry shared, Dura
     private boolean tryCopyFromPeer(
             TransferAction.SendFile send, RemoteShellSession shell, LongConsumer onProgress, Consumer<String> onStatus)
             throws ShellDisconnectedException, InterruptedException {
+        shared.beginDownload(send);
+        try {
         for (var copy = shared.findCopyOnAnotherHost(node, send);
                 copy.isPresent();
                 copy = shared.waitForCompleteCopyOnAnotherHost(node, send, cancelled)) {
@@ -181,10 +183,9 @@ record LocalActionExecutor(RemoteShellNode node, SharedFileRegistry shared, Dura
             if (copy.get().complete() || !fetching.isSourceReachable()) {
                 onStatus.accept("download from " + other + " failed (" + failure.get()
                         + "); uploading from this machine instead");
-                return false;
-            }
+                return false; } } return false; } finally {
+            shared.endDownload(send);
         }
-        return false;
     }
 
     /** Records whether a file has arrived on this host, so that other hosts can download it from there. */

@@ -536,6 +536,14 @@ public final class RemoteShellNode implements Node {
         return relayPermits;
     }
 
+    /**
+     * Stops offering an uploaded file to other hosts, so that an action may move or edit the file. A host that needs
+     * the file later gets it from elsewhere. Returns false, after a short wait, while a host is still downloading it.
+     */
+    public boolean tryWithdrawSharedFile(String path) throws InterruptedException {
+        return shared.tryWithdraw(this, path);
+    }
+
     /** Returns another host of the same run. */
     public Optional<RemoteShellNode> findPeer(String host) {
         return shared.findNode(host);

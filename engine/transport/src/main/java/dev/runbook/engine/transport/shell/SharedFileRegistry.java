@@ -1,5 +1,7 @@
 package dev.runbook.engine.transport.shell;
 
+import java.util.ArrayList;
+import java.util.List;
 import dev.runbook.api.action.TransferAction.SendFile;
 import dev.runbook.engine.transport.shell.wire.Deadline;
 import java.util.HashMap;
@@ -20,6 +22,9 @@ public final class SharedFileRegistry {
 
     private final Map<String, FileCopyOnHost> copies = new HashMap<>();
     private final Map<String, RemoteShellNode> nodes = new HashMap<>();
+
+    /** The transfers that are reading another host's copy of their file, or waiting for that copy. */
+    private final List<SendFile> downloads = new ArrayList<>();
 
     /** Registers a host, so that other hosts can download files from it. */
     synchronized void registerHost(RemoteShellNode node) {
@@ -70,5 +75,31 @@ public final class SharedFileRegistry {
             }
             notifyAll();
         }
+    }
+
+    synchronized void beginDownload(SendFile send) {
+        downloads.add(send);
+    }
+
+    synchronized void endDownload(SendFile send) {
+        downloads.remove(send);
+        notifyAll();
+    }
+
+    /**
+     * Stops offering a host's copy to other hosts, unless one of them is downloading that copy. In that case, waits
+     * briefly and returns false.
+     */
+    synchronized boolean tryWithdraw(RemoteShellNode holder, String path) throws InterruptedException {
+        var offered = copies.values().stream()
+                .filter(copy -> copy.holder().equals(holder) && copy.send().path().equals(path))
+                .map(copy -> copy.send().sha256())
+                .toList();
+        if (downloads.stream().anyMatch(send -> offered.contains(send.sha256()))) {
+            wait(POLL_INTERVAL_MILLIS);
+            return false;
+        }
+        offered.forEach(copies::remove);
+        return true;
     }
 }

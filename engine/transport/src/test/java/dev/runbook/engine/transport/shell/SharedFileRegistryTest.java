@@ -121,6 +121,27 @@ class SharedFileRegistryTest {
         }
     }
 
+    @Test
+    void withdrawsFileOnlyWhileNoHostDownloadsIt() throws Exception {
+        var bytes = new byte[1000];
+        var source = Files.write(directory.resolve("source"), bytes);
+        var seen = new ArrayList<String>();
+        try (var first = connect("a");
+                var second = connect("b")) {
+            assertThat(execute(first, sendFileAction(source, bytes, "a", "127.0.0.1")))
+                    .isInstanceOf(ActionResult.SuccessResult.class);
+            var download = sendFileAction(source, bytes, "b", "127.0.0.1");
+            shared.beginDownload(download);
+            assertThat(first.tryWithdrawSharedFile(directory + "/a")).isFalse();
+            shared.endDownload(download);
+            assertThat(first.tryWithdrawSharedFile(directory + "/a")).isTrue();
+
+            Files.writeString(directory.resolve("a"), "e".repeat(bytes.length));
+            assertThat(execute(second, download, seen)).isInstanceOf(ActionResult.SuccessResult.class);
+        }
+        assertThat(seen).isEmpty();
+    }
+
     /** The first host forwards the data while it is still receiving the file. */
     @Test
     void forwardsFileToSecondHostDuringUpload() throws Exception {

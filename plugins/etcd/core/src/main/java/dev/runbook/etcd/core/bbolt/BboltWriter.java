@@ -1,5 +1,6 @@
 package dev.runbook.etcd.core.bbolt;
 
+import java.util.Arrays;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
@@ -13,11 +14,21 @@ import java.util.TreeMap;
 
 /** Writes a new bbolt database in one pass, one bucket after another (bbolt: internal/common/page.go). */
 public final class BboltWriter {
-    private static final int PAGE_BYTES = 4096;
+    private static final int USUAL_PAGE_BYTES = 4096;
     private static final int META = 4;
 
     /** @param child the page that a branch element points to, or 0 in a leaf */
-    private record Element(ByteBuffer key, ByteBuffer value, long child) {
+    record Element(ByteBuffer key, ByteBuffer value, long child) {
+        static Element ofEntry(byte[] key, byte[] value) {
+            return new Element(ByteBuffer.wrap(key), ByteBuffer.wrap(value), 0);
+        }
+
+        static Element ofChild(byte[] firstKey, long page) {
+            return new Element(ByteBuffer.wrap(firstKey), allocate(0), page);
+        }
+
+        
+
         int size() {
             return BboltPage.ELEMENT + key.limit() + value.limit();
         }
@@ -30,18 +41,39 @@ public final class BboltWriter {
     }
 
     private final Target file;
-    private final SortedMap<String, Long> rootPages = new TreeMap<>();
+    private final int pageBytes;
+    private final long firstTransaction;
+
+    /** The value of each bucket in the root bucket: its root page, its sequence, and any inline page. */
+    private final SortedMap<String, byte[]> buckets = new TreeMap<>();
+
     private Level leaves = new Level(BboltPage.LEAF);
-    private long nextPage = 2;
+    private long nextPage;
 
     /** Writes to an empty file, which the caller closes after {@link #finish}. */
     public BboltWriter(Target file) {
+        this(file, USUAL_PAGE_BYTES, 2, 0);
+    }
+
+    /** @param firstTransaction an even number, because bbolt writes transaction N to meta page N % 2 */
+    BboltWriter(Target file, int pageBytes, long firstPage, long firstTransaction) {
         this.file = file;
+        this.pageBytes = pageBytes;
+        this.nextPage = firstPage;
+        this.firstTransaction = firstTransaction;
     }
 
     /** Adds an entry to the current bucket. The keys must ascend. */
     public void put(byte[] key, byte[] value) throws IOException {
-        leaves.add(new Element(ByteBuffer.wrap(key), ByteBuffer.wrap(value), 0));
+        leaves.add(Element.ofEntry(key, value));
+    }
+
+    /** Writes a complete bucket. Keys have one ISO 8859-1 character for each byte, so they sort as in bbolt. */
+    public void putBucket(String name, SortedMap<String, byte[]> entries) throws IOException {
+        for (var entry : entries.entrySet()) {
+            put(entry.getKey().getBytes(StandardCharsets.ISO_8859_1), entry.getValue());
+        }
+        endBucket(name);
     }
 
     /** Makes a bucket of the entries since the previous call. */
@@ -54,21 +86,31 @@ public final class BboltWriter {
             }
             pages = branches.finish();
         }
-        rootPages.put(name, pages.getFirst().child());
+        setRootPage(name, pages.getFirst().child());
         leaves = new Level(BboltPage.LEAF);
+    }
+
+    /** Adds a bucket whose pages are already in the file. */
+    void keepBucket(String name, byte[] value) {
+        buckets.put(name, value);
+    }
+
+    void setRootPage(String bucket, long page) {
+        var header = Arrays.copyOf(buckets.getOrDefault(bucket, new byte[0]), 2 * Long.BYTES);
+        ByteBuffer.wrap(header).order(ByteOrder.LITTLE_ENDIAN).putLong(page);
+        buckets.put(bucket, header);
     }
 
     /** Writes the list of buckets and the meta pages. */
     public void finish() throws IOException {
-        var buckets = new ArrayList<Element>();
-        rootPages.forEach((name, root) -> buckets.add(new Element(
-                StandardCharsets.UTF_8.encode(name), allocate(2 * Long.BYTES).putLong(0, root), 0)));
-        long root = writePage(BboltPage.LEAF, BboltPage.BUCKET, buckets);
+        var elements = new ArrayList<Element>();
+        buckets.forEach((name, value) -> elements.add(Element.ofEntry(name.getBytes(StandardCharsets.ISO_8859_1), value)));
+        long root = writePage(BboltPage.LEAF, BboltPage.BUCKET, elements);
         for (long number = 0; number < 2; number++) {
-            var page = allocate(PAGE_BYTES).putLong(number).putLong(META);
-            page.putInt((int) MetaPage.MAGIC).putInt(2).putLong(PAGE_BYTES);
+            var page = allocate(pageBytes).putLong(number).putLong(META);
+            page.putInt((int) MetaPage.MAGIC).putInt(2).putLong(pageBytes);
             // The root bucket and its sequence, no freelist, the high-water mark and the transaction.
-            page.putLong(root).putLong(0).putLong(-1).putLong(nextPage).putLong(number);
+            page.putLong(root).putLong(0).putLong(-1).putLong(nextPage).putLong(firstTransaction + number);
             page.putLong(MetaPage.computeChecksum(
                     MemorySegment.ofBuffer(page.duplicate().clear()), MetaPage.HEADER));
             write(page, number);
@@ -88,7 +130,7 @@ public final class BboltWriter {
 
         void add(Element element) throws IOException {
             // With two elements on each page, the next level is always smaller.
-            if (pending.size() >= 2 && pendingBytes + element.size() > PAGE_BYTES) {
+            if (pending.size() >= 2 && pendingBytes + element.size() > pageBytes) {
                 endPage();
             }
             pending.add(element);
@@ -109,12 +151,13 @@ public final class BboltWriter {
         }
     }
 
-    private long writePage(int type, int leafFlags, List<Element> elements) throws IOException {
+    /** Writes one page, with as many overflow pages as the elements need, and returns its number. */
+    long writePage(int type, int leafFlags, List<Element> elements) throws IOException {
         int pages = Math.ceilDiv(
-                MetaPage.HEADER + elements.stream().mapToInt(Element::size).sum(), PAGE_BYTES);
+                MetaPage.HEADER + elements.stream().mapToInt(Element::size).sum(), pageBytes);
         long number = nextPage;
         nextPage += pages;
-        var page = allocate(pages * PAGE_BYTES).putLong(number);
+        var page = allocate(pages * pageBytes).putLong(number);
         page.putShort((short) type).putShort((short) elements.size()).putInt(pages - 1);
         int data = MetaPage.HEADER + elements.size() * BboltPage.ELEMENT;
         for (var element : elements) {
@@ -136,7 +179,7 @@ public final class BboltWriter {
     private void write(ByteBuffer page, long number) throws IOException {
         page.clear();
         while (page.hasRemaining()) {
-            file.write(page, number * PAGE_BYTES + page.position());
+            file.write(page, number * pageBytes + page.position());
         }
     }
 

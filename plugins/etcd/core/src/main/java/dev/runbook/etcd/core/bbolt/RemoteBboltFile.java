@@ -1,5 +1,6 @@
 package dev.runbook.etcd.core.bbolt;
 
+import java.util.Set;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.lang.foreign.MemorySegment;
@@ -82,21 +83,34 @@ public final class RemoteBboltFile<E extends Exception> {
 
     /** Returns the last key of a bucket, or empty if the bucket is empty or does not exist. */
     public Optional<byte[]> readLastKey(String bucket) throws E {
-        var top = findBucket(bucket);
-        if (top.isEmpty()) {
+        var edge = readRightEdge(bucket);
+        if (edge.isEmpty() || edge.getLast().count() == 0) {
             return Optional.empty();
         }
-        var page = top.get();
-        for (int depth = 0; depth < MAX_DEPTH; depth++) {
-            if (page.count() == 0) {
-                return Optional.empty();
+        var leaf = edge.getLast();
+        return Optional.of(MappedMemoryReader.copyToByteArray(leaf.key(leaf.count() - 1)));
+    }
+
+    /** Returns the pages from the root of a bucket down to its last leaf, or none if the bucket does not exist. */
+    List<BboltPage> readRightEdge(String bucket) throws E {
+        var edge = new ArrayList<BboltPage>();
+        findBucket(bucket).ifPresent(edge::add);
+        while (!edge.isEmpty() && edge.getLast().branch()) {
+            if (edge.size() == MAX_DEPTH) {
+                throw newTreeTooDeepException(edge.getFirst());
             }
-            if (!page.branch()) {
-                return Optional.of(MappedMemoryReader.copyToByteArray(page.key(page.count() - 1)));
-            }
-            page = fetchPage(page.getChildPageNumber(page.count() - 1));
+            edge.add(fetchPage(edge.getLast().getChildPageNumber(edge.getLast().count() - 1)));
         }
-        throw newTreeTooDeepException(top.get());
+        return edge;
+    }
+
+    public Set<String> listBuckets() throws E {
+        return readRootBucket().keySet();
+    }
+
+    /** Returns the name of each bucket, with its root page, its sequence, and any inline page. */
+    SequencedMap<String, byte[]> readRootBucket() throws E {
+        return readEntries(fetchPage(meta.rootPage()));
     }
 
     /** Fetches the pages that lead to the given keys of a bucket, with two requests for each level of its tree. */
@@ -134,13 +148,19 @@ public final class RemoteBboltFile<E extends Exception> {
 
     /** Returns all entries of a small bucket, in key order. Names have one ISO 8859-1 character for each byte. */
     public SequencedMap<String, byte[]> readBucketEntries(String bucket) throws E {
+        var top = findBucket(bucket);
+        return top.isEmpty() ? new LinkedHashMap<>() : readEntries(top.get());
+    }
+
+    private SequencedMap<String, byte[]> readEntries(BboltPage top) throws E {
         var entries = new LinkedHashMap<String, byte[]>();
-        visitEntries(bucket, new byte[0], (key, value) -> {
+        BiPredicate<MemorySegment, MemorySegment> collector = (key, value) -> {
             entries.put(
                     new String(MappedMemoryReader.copyToByteArray(key), StandardCharsets.ISO_8859_1),
                     MappedMemoryReader.copyToByteArray(value));
             return true;
-        });
+        };
+        visitEntries(top, MemorySegment.ofArray(new byte[0]), collector, 0);
         return entries;
     }
 

@@ -1,5 +1,6 @@
 package dev.runbook.etcd.core.bbolt;
 
+import java.nio.ByteBuffer;
 import dev.runbook.api.model.Sha256;
 import java.lang.foreign.MemorySegment;
 import java.security.MessageDigest;
@@ -38,6 +39,14 @@ public record SnapshotFileHash(Optional<String> sha256, SnapshotChecksumResult t
                 stored.equals(computed)
                         ? new SnapshotChecksumResult.TrailerVerified(stored)
                         : new SnapshotChecksumResult.Mismatch(stored, computed));
+    }
+
+    /** Turns a small database into a snapshot, which ends with the SHA-256 of the database. */
+    public static byte[] appendTrailer(byte[] database) {
+        return ByteBuffer.allocate(database.length + TRAILER)
+                .put(database)
+                .put(Sha256.newDigest().digest(database))
+                .array();
     }
 
     private static void updateDigest(MessageDigest digest, MemorySegment bytes) {

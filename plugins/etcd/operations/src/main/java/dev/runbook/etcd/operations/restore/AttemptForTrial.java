@@ -22,10 +22,7 @@ public record AttemptForTrial(RemoteTemporaryDirectory scratch, Preparation acti
                     RestoreSnapshot,
                     StartTemporaryMember,
                     AwaitTemporaryMembers,
-                    StartTrialApiServer {
-        @Override
-        ShellCall execution(ActionId id);
-    }
+                    StartTrialApiServer {}
 
     /** The functions of the trial, and those of every action that a trial attempts. */
     static final ShellScript TRIAL_SCRIPT =
@@ -58,7 +55,9 @@ public record AttemptForTrial(RemoteTemporaryDirectory scratch, Preparation acti
 
     @Override
     public ShellCall execution(ActionId id) {
-        var call = action.execution(id);
+        if (!(action.execution(id) instanceof ShellCall call)) {
+            throw new IllegalArgumentException("a trial can attempt only a shell function: " + action.describe());
+        }
         var arguments = new ArrayList<>(List.of(directory(), action.describe(), call.function()));
         arguments.addAll(call.arguments());
         return TRIAL_SCRIPT.call("rb_attempt_for_trial", arguments);

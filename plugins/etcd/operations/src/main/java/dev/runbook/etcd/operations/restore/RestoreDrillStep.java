@@ -293,9 +293,13 @@ public final class RestoreDrillStep extends ControlPlaneStep<RestoreDrillStep.Pa
             var tool = new EtcdTool.ResourceLimitedBinary(host.restore().tool(), memory);
             for (var member : members) {
                 var spec = restored.describeMember(member.name(), List.of(member.peerUrl()));
+                var source = member.equals(members.getLast())
+                        ? RestoreSnapshot.DatabaseSource.MOVED_SNAPSHOT
+                        : RestoreSnapshot.DatabaseSource.COPIED_SNAPSHOT;
                 // The controller has verified the checksum of the unchanged snapshot.
                 actions.add(RestoreSnapshot.intoTemporaryDirectory(
-                        scratch, tool, uploaded, spec, parameters.skipHashCheck() || hasAuth, time));
+                        scratch, tool, uploaded, spec, parameters.skipHashCheck() || hasAuth, time)
+                        .preferEditing(source, host.restore().version()));
             }
             actions.addAll(members);
             actions.add(new AwaitTemporaryMembers(

@@ -1,5 +1,6 @@
 package dev.runbook.etcd.operations.restore;
 
+import dev.runbook.etcd.operations.restore.RestoreSnapshot.DatabaseSource;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.PathAttributes;
@@ -261,7 +262,7 @@ final class RestorePlanner {
         if (inPlace.isEmpty()) {
             actions.add(planTransfer(member, layout.uploadedSnapshotPath(), onHost));
         }
-        actions.add(new RestoreSnapshot(
+        var restore = new RestoreSnapshot(
                 tool.tool(),
                 inPlace.orElse(layout.uploadedSnapshotPath()),
                 layout.newDataDirectory(),
@@ -277,12 +278,18 @@ final class RestorePlanner {
                 snapshot.path().equals(parameters.snapshot()) && inPlace.isEmpty()
                         ? Optional.empty()
                         : Optional.of(parameters.snapshot().toString()),
-                inPlace.isPresent() ? OptionalLong.of(snapshot.size()) : OptionalLong.empty()));
+                inPlace.isPresent() ? OptionalLong.of(snapshot.size()) : OptionalLong.empty());
+        // Without a download, nobody has checked the pages. A snapshot that was on the host may be the only copy.
+        if (!remoteOnly) {
+            restore = restore.preferEditing(
+                    inPlace.isPresent() ? DatabaseSource.COPIED_SNAPSHOT : DatabaseSource.MOVED_SNAPSHOT, tool.version());
+        }
+        actions.add(restore);
         layout.copyDataDirectoryAttributes(actions);
         if (target.isPresent()) {
             layout.installNewData(actions, target.get(), Optional.empty());
         }
-        if (snapshot.size() > MAX_RETAINED_UPLOAD_SIZE && inPlace.isEmpty()) {
+        if (snapshot.size() > MAX_RETAINED_UPLOAD_SIZE && inPlace.isEmpty() && !restore.movesSnapshot()) {
             // Free the disk space and the page cache before the member has to read its new database.
             actions.add(new FileAction.RemoveUploadedFile(layout.uploadedSnapshotPath()));
         }
@@ -312,7 +319,7 @@ final class RestorePlanner {
                         "revision", spec.revision()))
                 .notes(notes)
                 .routineNote(Optional.of("the restore creates member " + spec.memberId() + " of cluster "
-                        + spec.clusterId() + ", at revision " + spec.revision()))
+                        + spec.clusterId() + ", at revision " + spec.revision() + "; " + restore.describeMethod()))
                 .warnings(warnings)
                 .build();
     }

@@ -1,5 +1,9 @@
 package dev.runbook.etcd.operations.restore;
 
+import dev.runbook.etcd.core.config.startup.EtcdVersion;
+import dev.runbook.etcd.core.snapshot.RestoreEdits;
+import java.util.stream.Stream;
+import dev.runbook.api.action.Execution;
 import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.createFailedResult;
 import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.createPreconditionFailedResult;
 import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.createSuccessResult;
@@ -46,6 +50,7 @@ import java.util.OptionalLong;
  *     member has no data. The action does not touch this data, but {@code runbook revert} needs the location.
  * @param origin the file on the controller that the step has named, if a decompressed copy is uploaded in its place,
  *     or nothing is uploaded
+ * @param database how the snapshot becomes the database, or empty if the restore tool writes the database
  */
 @StoredName("data.restore")
 public record RestoreSnapshot(
@@ -59,10 +64,54 @@ public record RestoreSnapshot(
         Duration deadline,
         Optional<MemberDataLocation> replaces,
         Optional<String> origin,
-        OptionalLong sizeInPlace)
-        implements ControlPlaneAction, TimedAction, MemberDataRestore, AttemptForTrial.Preparation {
+        OptionalLong sizeInPlace,
+ Optional<DatabaseSource> database)
+ implements ControlPlaneAction, TimedAction, MemberDataRestore, AttemptForTrial.Preparation {
     /** The suffix of the file next to the data directory that records a completed restore. */
     static final String RESTORE_MARKER_SUFFIX = ".restored";
+
+    private static final String STUB_SUFFIX = ".part.stub";
+
+    /** The file that receives the edits of a {@link SingleWriteRestore}. */
+    public enum DatabaseSource {
+        /** The snapshot itself, which must be an upload of the run. It no longer exists after the action. */
+        MOVED_SNAPSHOT,
+        /** A copy, because the snapshot is still needed. */
+        COPIED_SNAPSHOT
+    }
+
+    /** Creates an action in which the restore tool writes the database. */
+    public RestoreSnapshot(
+            EtcdTool tool,
+            String snapshot,
+            String dataDir,
+            Optional<String> walDir,
+            RestoredMemberSpec member,
+            PathAttributes attributes,
+            boolean skipHashCheck,
+            Duration deadline,
+            Optional<MemberDataLocation> replaces,
+            Optional<String> origin,
+            OptionalLong sizeInPlace) {
+        this(tool, snapshot, dataDir, walDir, member, attributes, skipHashCheck, deadline, replaces, origin, sizeInPlace, Optional.empty());
+    }
+
+    /** Returns an action that edits the snapshot or its copy, if the edits are verified for the version of the tool. */
+    RestoreSnapshot preferEditing(DatabaseSource source, EtcdVersion toolVersion) {
+        var verified = Optional.of(source).filter(_ -> RestoreEdits.isVerifiedFor(toolVersion));
+        return new RestoreSnapshot(tool, snapshot, dataDir, walDir, member, attributes, skipHashCheck, deadline, replaces, origin, sizeInPlace, verified);
+    }
+
+    boolean movesSnapshot() {
+        return database.equals(Optional.of(DatabaseSource.MOVED_SNAPSHOT));
+    }
+
+    /** Says what writes the database, for the plan. */
+    String describeMethod() {
+        return database.map(source -> (source == DatabaseSource.MOVED_SNAPSHOT ? "the uploaded snapshot" : "a copy of the snapshot")
+                        + " becomes its database, and " + tool.program() + " writes only its log")
+                .orElse(tool.program() + " writes its database and its log");
+    }
 
     /** Returns the restore of a temporary member, whose data directory has the member's name. */
     static RestoreSnapshot intoTemporaryDirectory(
@@ -99,7 +148,7 @@ public record RestoreSnapshot(
     @Override
     public List<String> command() {
         var command = new ArrayList<>(tool.buildDisplayCommand());
-        command.addAll(buildArguments(dataDir));
+        command.addAll(buildArguments(database.isPresent() ? dataDir + STUB_SUFFIX : snapshot, dataDir));
         return List.copyOf(command);
     }
 
@@ -108,12 +157,10 @@ public record RestoreSnapshot(
      *
      * @param target the directory to restore into, which is {@code dataDir} or a temporary directory next to it
      */
-    public List<String> buildArguments(String target) {
+    private List<String> buildArguments(String source, String target) {
         var arguments = new ArrayList<>(List.of(
                 "snapshot",
-                "restore",
-                snapshot,
-                "--name=" + member.name(),
+                "restore", source, "--name=" + member.name(),
                 "--initial-cluster=" + member.initialCluster(),
                 "--initial-cluster-token=" + member.token(),
                 "--initial-advertise-peer-urls=" + String.join(",", member.peerUrls()),
@@ -136,7 +183,8 @@ public record RestoreSnapshot(
         // Add both the data directory and its member/ subdirectory to the predicted host state. Later actions move
         // only the subdirectory if the data directory is a mount point.
         var directory = new PathState.Directory(attributes, Optional.of(member));
-        return before.withPath(dataDir, directory).withPath(dataDir + "/member", directory);
+        var after = before.withPath(dataDir, directory).withPath(dataDir + "/member", directory);
+        return movesSnapshot() ? after.withPath(snapshot, new PathState.AbsentPath()) : after;
     }
 
     @Override
@@ -150,7 +198,7 @@ public record RestoreSnapshot(
     }
 
     @Override
-    public ShellCall execution(ActionId id) {
+    public Execution execution(ActionId id) {
         var container = EtcdToolScriptRenderer.formatContainerName(id);
         var dataPath = normalizePath(dataDir);
         var walPath = walDir.map(ScriptArguments::normalizePath);
@@ -168,9 +216,21 @@ public record RestoreSnapshot(
                 formatOwner(attributes),
                 EtcdToolScriptRenderer.runsInContainer(tool) ? container : "",
                 formatSeconds(deadline)));
-        arguments.addAll(EtcdToolScriptRenderer.buildCommandPrefix(tool, container, directories, false));
-        arguments.addAll(buildArguments(dataPath + ".part"));
-        return RestoreScript.SCRIPT.call("rb_restore_data", arguments);
+        var program = EtcdToolScriptRenderer.buildCommandPrefix(tool, container, directories, false);
+        var partial = dataPath + ".part";
+        arguments.addAll(concat(program, buildArguments(snapshot, partial)));
+        var withTool = RestoreScript.SCRIPT.call("rb_restore_data", arguments);
+        if (database.isEmpty()) {
+            return withTool;
+        }
+        var stubCommands = List.of(
+                concat(program, buildArguments(dataPath + STUB_SUFFIX, partial)),
+                concat(program, List.of("snapshot", "status", partial + "/member/snap/db", "--write-out=simple")));
+        return new SingleWriteRestore(this, database.get(), withTool, stubCommands);
+    }
+
+    private static List<String> concat(List<String> program, List<String> arguments) {
+        return Stream.concat(program.stream(), arguments.stream()).toList();
     }
 
     /**
@@ -257,6 +317,9 @@ public record RestoreSnapshot(
         tree.putEntry(dataDir + "/member", SimulatedFileSystem.DIRECTORY + ":" + memberKey, attributes);
         walDir.ifPresent(wal -> tree.putEntry(wal, SimulatedFileSystem.DIRECTORY + ":" + memberKey, attributes));
         tree.putEntry(dataDir + RESTORE_MARKER_SUFFIX, member.token(), PathAttributes.PRIVATE_FILE);
+        if (movesSnapshot()) {
+            var _ = tree.removeAll(List.of(snapshot));
+        }
         return createSuccessResult();
     }
 

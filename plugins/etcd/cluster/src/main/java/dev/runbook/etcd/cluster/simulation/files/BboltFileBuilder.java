@@ -1,5 +1,7 @@
 package dev.runbook.etcd.cluster.simulation.files;
 
+import dev.runbook.etcd.core.bbolt.SnapshotFileHash;
+import dev.runbook.etcd.core.bbolt.PageBuffer;
 import dev.runbook.api.model.Sha256;
 import dev.runbook.etcd.core.bbolt.BboltWriter;
 import java.io.ByteArrayOutputStream;
@@ -31,13 +33,8 @@ public final class BboltFileBuilder {
     }
 
     public static byte[] build(Map<String, SortedMap<byte[], byte[]>> buckets) {
-        var pagesByPosition = new TreeMap<Long, byte[]>();
-        var writer = new BboltWriter((page, position) -> {
-            var bytes = new byte[page.remaining()];
-            page.get(bytes);
-            pagesByPosition.put(position, bytes);
-            return bytes.length;
-        });
+        var pages = new PageBuffer();
+ var writer = new BboltWriter(pages);
         try {
             for (var bucket : new TreeMap<>(buckets).entrySet()) {
                 for (var entry : bucket.getValue().entrySet()) {
@@ -49,9 +46,6 @@ public final class BboltFileBuilder {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        var file = new ByteArrayOutputStream();
-        pagesByPosition.values().forEach(file::writeBytes);
-        file.writeBytes(Sha256.newDigest().digest(file.toByteArray()));
-        return file.toByteArray();
+        return SnapshotFileHash.appendTrailer(pages.toByteArray());
     }
 }
