@@ -16,7 +16,7 @@ inputs_from: parts/prepare.yml
 inputs:
   rule: {type: string, default: db_size > 0.5 * quota and db_in_use < 0.6 * db_size, description: 'Jinja condition that selects the members to defragment. It can use db_size, db_in_use and quota, all in bytes'}
   keep: {type: int, default: 1000, description: Number of revisions to keep when compacting}
-  slow_disk: {type: bool, default: false, description: Allow members to pause for more than 7 s. The run then transfers leadership first and waits 30 s between members}
+  slow_disk: {type: bool, default: false, description: Allow members to pause for more than 7 s. The run then transfers leadership first}
 
 steps:
   - name: Compact the history unless it is compacted automatically

@@ -15,7 +15,7 @@ inputs_from: parts/prepare.yml
 inputs:
   snapshot: {type: path, from: backup.yml, description: 'Existing snapshot of the full database. By default, a new snapshot is taken'}
   quota_mib: {type: int, default: 0, description: 'New quota in MiB, applied with a rolling restart. With 0, the quota is not changed'}
-  slow_disk: {type: bool, default: false, description: Allow members to pause for more than 7 s. The run then transfers leadership first and waits 30 s between members}
+  slow_disk: {type: bool, default: false, description: Allow members to pause for more than 7 s. The run then transfers leadership first}
 
 steps:
   - name: Run pre-flight checks before members restart

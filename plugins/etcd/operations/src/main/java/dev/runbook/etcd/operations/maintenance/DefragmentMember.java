@@ -19,9 +19,14 @@ import java.util.Optional;
  *
  * @param longestPause the longest acceptable duration. If defragmentation took longer, the action fails so that no
  *     further member is paused.
+ * @param databaseDirectory the directory on the host in which etcd replaces the database, if it is known
  */
 @StoredName("etcd.defragment")
-record DefragmentMember(EtcdctlConnection clusterAccess, Duration deadline, Optional<Duration> longestPause)
+record DefragmentMember(
+        EtcdctlConnection clusterAccess,
+        Duration deadline,
+        Optional<Duration> longestPause,
+        Optional<String> databaseDirectory)
         implements MaintenanceAction {
     /** The time after which etcd fails a write: 5 s plus two election timeouts (ServerConfig.ReqTimeout). */
     static final Duration LONG_PAUSE = Duration.ofSeconds(7);
@@ -55,7 +60,8 @@ record DefragmentMember(EtcdctlConnection clusterAccess, Duration deadline, Opti
     public ShellCall call() {
         return MaintenanceScript.SCRIPT.call(
                 "rb_defragment",
-                longestPause.map(ScriptArguments::formatSeconds).orElse(""));
+                longestPause.map(ScriptArguments::formatSeconds).orElse(""),
+                databaseDirectory.orElse(""));
     }
 
     /** Changes nothing, because a simulated store has no database pages to defragment. */

@@ -1,7 +1,7 @@
 package dev.runbook.etcd.operations.maintenance;
 
+import dev.runbook.etcd.cluster.components.LeaderLeases;
 import dev.runbook.api.action.Action;
-import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.Default;
@@ -37,11 +37,16 @@ public final class DefragmentStep extends ControlPlaneStep<DefragmentStep.Parame
 
     private static final Duration LONG_PAUSE = DefragmentMember.LONG_PAUSE;
 
+    /** A shorter pause, even if it is underestimated, fails fewer writes than a transfer of the leadership. */
+    private static final Duration SHORT_PAUSE = Duration.ofSeconds(4);
+
     /**
-     * The time to wait before the next etcd member is defragmented, if the last defragmentation blocked its member for
-     * 7 s or more. This is twice the 15 s after which a Kubernetes controller that lost its lease is replaced.
+     * How long to wait for the Kubernetes controllers before the next member is defragmented. This is twice the 15 s
+     * after which a controller that lost its Lease is replaced.
      */
     private static final Duration RECOVERY = Duration.ofSeconds(30);
+
+    private static final List<String> CONTROLLERS = List.of("kube-controller-manager", "kube-scheduler");
 
     public record Parameters(
             @Doc("Jinja condition that selects the members to defragment. It can use db_size, db_in_use and quota,"
@@ -66,7 +71,7 @@ public final class DefragmentStep extends ControlPlaneStep<DefragmentStep.Parame
             long inUse,
 
             @Doc("Allow defragmentation to block a member for more than 7 s, as happens on slow disks. The step"
-                    + " then transfers leadership first and waits 30 s between members. If false, the run stops"
+                    + " then transfers leadership first. If false, the run stops"
                     + " when a member is unexpectedly blocked for more than 7 s.")
             @Default("false")
             boolean slowDisk,
@@ -85,7 +90,8 @@ public final class DefragmentStep extends ControlPlaneStep<DefragmentStep.Parame
                 Parameters.class,
                 "Defragments the members one at a time, with the leader last, and waits until all members are healthy"
                         + " before each one. A member does not serve requests while it is being defragmented. If the"
-                        + " leader is expected to pause for 7 s or more, leadership is transferred first.",
+                        + " leader is expected to pause for 4 s or more, leadership is transferred first. After such"
+                        + " a pause, the step waits until the Kubernetes controllers renew their leader Leases.",
                 StepExecutionRole.ROLLING);
     }
 
@@ -154,6 +160,7 @@ public final class DefragmentStep extends ControlPlaneStep<DefragmentStep.Parame
         }
         long seconds = Math.ceilDiv(written, DISK_BYTES_PER_SECOND);
         boolean longPause = parameters.slowDisk() || seconds >= LONG_PAUSE.toSeconds();
+        boolean shortPause = !longPause && written < SHORT_PAUSE.toSeconds() * DISK_BYTES_PER_SECOND;
         var pause = parameters.slowDisk()
                 ? "the member may pause for more than " + LONG_PAUSE.toSeconds() + " s because its disk is slow"
                 : "the member will pause for " + (parameters.compacted() ? "up to " : "about ") + seconds
@@ -170,7 +177,7 @@ public final class DefragmentStep extends ControlPlaneStep<DefragmentStep.Parame
                     .asWarning());
         }
         return serving.planStepUsingEtcdctl(endpoint -> StepPlan.PlannedActions.builder()
-                .actions(buildActions(parameters, serving, endpoint, longPause, last))
+                .actions(buildActions(parameters, serving, endpoint, shortPause, longPause, last))
                 .notes(List.of(pause + ": " + describeDatabaseSizes(serving)))
                 .warnings(warnings)
                 .build());
@@ -180,6 +187,7 @@ public final class DefragmentStep extends ControlPlaneStep<DefragmentStep.Parame
             Parameters parameters,
             MemberOperationPlanner serving,
             EtcdctlConnection endpoint,
+            boolean shortPause,
             boolean longPause,
             boolean last) {
         var context = serving.context();
@@ -194,21 +202,24 @@ public final class DefragmentStep extends ControlPlaneStep<DefragmentStep.Parame
         // Transfer leadership only if the defragmentation will block the member for a long time, because a transfer
         // drops in-flight writes (findings/etcd-move-leader-drops-writes.sh). A leader that is blocked briefly still
         // commits the writes that other members receive, although it renews no leases.
-        if (longPause) {
+        if (!shortPause) {
             serving.buildLeadershipTransfer().ifPresent(actions::add);
         }
         RollingRestart.awaitQuorumWithoutMember(context).ifPresent(actions::add);
+        var member = serving.member();
         actions.add(new DefragmentMember(
-                endpoint, deadline, protectsClients && !longPause ? Optional.of(LONG_PAUSE) : Optional.empty()));
+                endpoint,
+                deadline,
+                protectsClients && !longPause ? Optional.of(LONG_PAUSE) : Optional.empty(),
+                Optional.of(member.data().path() + "/member/snap").filter(_ -> member.data().memberPresent())));
         serving.awaitServingMembers(actions, deadline);
         serving.buildWriteCheck(parameters.slowestWrite()).ifPresent(actions::add);
-        if (protectsClients && longPause) {
-            actions.add(new RunCommandAction(
-                    List.of("sleep", Long.toString(RECOVERY.toSeconds())),
-                    Optional.empty(),
-                    RECOVERY.plusMinutes(1),
-                    new RunCommandAction.CommandSideEffect.NoSideEffect(),
-                    Optional.of("wait " + RECOVERY.toSeconds() + " s for clients to recover")));
+        // The member has caught up, because it answers a write only after it has applied every earlier entry.
+        if (protectsClients && !shortPause) {
+            var leases = CONTROLLERS.stream()
+                    .map(controller -> LeaderLeases.getKey(context.cluster(), controller))
+                    .toList();
+            actions.addWaitForProbe(new LeadersActiveProbe(member.access(), leases), RECOVERY);
         }
         return actions.toList();
     }

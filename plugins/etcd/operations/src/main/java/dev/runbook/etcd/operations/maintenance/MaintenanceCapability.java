@@ -17,7 +17,7 @@ public final class MaintenanceCapability implements Capability {
 
     @Override
     public List<Class<?>> storedTypes() {
-        return List.of(CompactHistory.class, DefragmentMember.class);
+        return List.of(CompactHistory.class, DefragmentMember.class, LeadersActiveProbe.class);
     }
 
     @Override

@@ -21,17 +21,19 @@ rb_compact() { # container seconds revision command...
 }
 
 # Defragments a member. If the longest-pause argument is empty, the member may pause for any length of time.
-rb_defragment() { # container seconds longest-pause command...
-    local container_id="$1" limit="$2" longest_pause="$3" pause_began paused
-    shift 3
+rb_defragment() { # container seconds longest-pause database-directory command...
+    local container_id="$1" limit="$2" longest_pause="$3" database_directory="$4" pause_began paused
+    shift 4
     rb_read_uptime
     pause_began=$rb_uptime
     rb_run_tool "$container_id" "$limit" "$@" --command-timeout="${limit}s" defrag
     rb_read_uptime
     paused=$((rb_uptime - pause_began))
+    # Before 3.5.37 and 3.6.18, etcd does not sync the rename, so a power failure could bring back the old database.
+    [ -z "$database_directory" ] || sync "$database_directory"
     if [ -n "$longest_pause" ] && [ "$paused" -gt "$longest_pause" ]; then
         rb_fail "the member was defragmented but paused for $paused s, so the remaining members were skipped." \
             "To continue, run again at a quiet time with -e slow_disk=true (slow_disk: on this step):" \
-            "leadership is then transferred first, and the run waits between members"
+            "leadership is then transferred first"
     fi
 }

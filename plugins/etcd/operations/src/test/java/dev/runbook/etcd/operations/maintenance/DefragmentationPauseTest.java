@@ -36,9 +36,12 @@ class DefragmentationPauseTest {
                 List.of(new EtcdConnectionConfig("127.0.0.1", 2379, Optional.empty())));
         var deadline = Duration.ofMinutes(1);
         List<Action> actions = List.of(
-                new DefragmentMember(through, deadline, Optional.of(deadline)),
-                new DefragmentMember(through, deadline, Optional.of(Duration.ofSeconds(1))));
-        var shell = ShellSettings.forDirectory(directory + "/state");
+                new DefragmentMember(through, deadline, Optional.of(deadline), Optional.of("/tmp")),
+                new DefragmentMember(through, deadline, Optional.of(Duration.ofSeconds(1)), Optional.of("/var")));
+        var bin = Files.createDirectory(directory.resolve("bin"));
+        var sync = Files.writeString(bin.resolve("sync"), "#!/bin/sh\necho \"$*\" >>\"$0.calls\"\n");
+        Files.setPosixFilePermissions(sync, PosixFilePermissions.fromString("rwx------"));
+        var shell = ShellSettings.forDirectory(directory + "/state", bin.toString());
         try (var node = new NodeFactory(SshSettings.defaults(directory), shell, new JetcdMemberDialer())
                 .createNode(
                         "here",
@@ -53,6 +56,8 @@ class DefragmentationPauseTest {
             assertThat(results.getLast().findFailure().orElseThrow().summary())
                     .containsPattern("paused for \\d+ s")
                     .contains("-e slow_disk=true");
+            // The directory is synced even if the pause was too long.
+            assertThat(Files.readString(bin.resolve("sync.calls"))).contains("/tmp\n", "/var\n");
         }
     }
 }

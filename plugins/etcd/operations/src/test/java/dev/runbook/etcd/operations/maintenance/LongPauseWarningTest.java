@@ -25,7 +25,7 @@ class LongPauseWarningTest {
     void warnsWhenDefragmentationBlocksMemberForTooLong() {
         var text = new VerificationSummary();
         var through = new EtcdctlConnection(new EtcdTool.HostBinary("etcdctl", "/usr/bin/etcdctl"), List.of(ACCESS));
-        var defragment = new DefragmentMember(through, Duration.ofMinutes(3), Optional.empty());
+        var defragment = new DefragmentMember(through, Duration.ofMinutes(3), Optional.empty(), Optional.empty());
 
         assertThat(text.findWarning(
                         actionEndedEvent(text, defragment, new ActionResult.SuccessResult(Duration.ofSeconds(6)))))

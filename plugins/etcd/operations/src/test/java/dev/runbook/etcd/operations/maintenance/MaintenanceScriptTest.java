@@ -20,6 +20,7 @@ class MaintenanceScriptTest extends ScriptContract {
                 new DefragmentMember(
                         ScriptExamples.clusterAccess(ScriptExamples.IMAGE),
                         ScriptExamples.MINUTE,
-                        Optional.of(Duration.ofSeconds(7))));
+                        Optional.of(Duration.ofSeconds(7)),
+                        Optional.of("/var/lib/etcd/member/snap")));
     }
 }

@@ -6,7 +6,6 @@ import static dev.runbook.etcd.cluster.facts.FactEdits.editHost;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.action.Action;
-import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.Problem;
 import dev.runbook.engine.controller.reports.PlanConsequences;
@@ -164,11 +163,30 @@ class MaintenanceTest {
         var plan = planMaintain(HEALTHY, "rule=db_size > 0", "slow_disk=true");
 
         assertThat(actions(plan, MoveLeader.class)).hasSize(3);
-        assertThat(actions(plan, RunCommandAction.class))
-                .extracting(Action::describe)
-                .containsExactly("wait 30 s for clients to recover", "wait 30 s for clients to recover");
+        assertThat(countWaitsForControllers(plan)).isEqualTo(2);
         assertThat(actions(plan, DefragmentMember.class))
                 .allMatch(action -> action.longestPause().isEmpty());
+    }
+
+    @Test
+    void defragmentsInPlaceOnlyIfPauseIsBelowFourSeconds() throws IOException {
+        var brief = planMaintain(withFreeSpace(clusterWithDatabase(2048, 380, List.of())), "rule=db_size > 0");
+        assertThat(actions(brief, MoveLeader.class)).isEmpty();
+        assertThat(countWaitsForControllers(brief)).isZero();
+
+        var longer = planMaintain(withFreeSpace(clusterWithDatabase(2048, 400, List.of())), "rule=db_size > 0");
+        assertThat(actions(longer, MoveLeader.class)).hasSize(3);
+        assertThat(countWaitsForControllers(longer)).isEqualTo(2);
+    }
+
+    private static ClusterFacts withFreeSpace(ClusterFacts facts) {
+        return editAllHosts(facts, withDataField("freeBytes", 4096 * MIB));
+    }
+
+    private static long countWaitsForControllers(Plan plan) {
+        return actions(plan, WaitForProbeAction.class).stream()
+                .filter(await -> await.probe() instanceof LeadersActiveProbe)
+                .count();
     }
 
     @Test
