@@ -36,6 +36,25 @@ for_each_build() {
     [ -z "$baseline" ] || builds="${builds#* } ${builds% *}"
 }
 
+# take_turns ROUNDS FUNCTION...: calls every function in each round. Each round starts with the next function.
+take_turns() {
+    for _ in $(seq "$1"); do
+        rounds_given=$1
+        shift
+        for turn; do "$turn"; done
+        turn=$1
+        shift
+        set -- "$rounds_given" "$@" "$turn"
+    done
+}
+
+# Sets $members to the NAME=ADDRESS of each node, and writes $work/ssh_config for the scripts that runbook is compared with.
+prepare_ssh() {
+    # shellcheck disable=SC2034 # read by the scripts that source this file
+    members=$(sed -n 's/^  \([^ ]*\) (\([0-9.]*\)).*/\1=\2/p' "$work/fleet")
+    printf 'User root\nIdentityFile %s\nUserKnownHostsFile %s\n' "$fleet/id_ed25519" "$fleet/known_hosts" >"$work/ssh_config"
+}
+
 # start_fleet ARGUMENT...: runs TestClusterMain, and sets $fleet (the test cluster's directory), $nodes (container IDs) and $addresses.
 start_fleet() {
     prepare_builds
