@@ -1,3 +1,4 @@
+import dev.runbook.cli.backups.ShippingLoop;
 import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.inventory.CliHostConnector;
 import dev.runbook.cli.inventory.ClusterSession;
@@ -5,9 +6,9 @@ import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.crypto.SshSigner;
-import dev.runbook.etcd.backup.shipping.InventoryCluster;
-import dev.runbook.etcd.backup.shipping.LogShipper;
-import dev.runbook.etcd.backup.shipping.ShippingTarget;
+import dev.runbook.etcd.history.shipping.InventoryCluster;
+import dev.runbook.etcd.history.shipping.LogShipper;
+import dev.runbook.etcd.history.shipping.ShippingTarget;
 import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.backup.store.directory.FileSystemBackupStore;
 import java.lang.reflect.InvocationTargetException;
@@ -34,11 +35,15 @@ void main(String[] arguments) throws Exception {
     });
     var now = new AtomicReference<>(Instant.now());
     var clock = ((InstantSource) now::get).withZone(ZoneOffset.UTC);
-    var background = Executors.newSingleThreadExecutor();
+    var background = Executors.newCachedThreadPool();
     var target = new ShippingTarget(store, List.of(arguments[2]), Optional.of(SshSigner.read(Path.of(arguments[3]), Optional.empty())));
-    try (var nodes = new CliHostConnector(connections).open(hosts.hosts());
+    try (var cluster = new InventoryCluster(
+                    ShippingLoop.openHosts(new CliHostConnector(connections), hosts),
+                    () -> { throw new IOException("no backup is expected"); },
+                    target,
+                    Clock.systemUTC());
             var shipper = new LogShipper(
-                    new InventoryCluster(nodes, hosts.groups(), () -> { throw new IOException("no backup is expected"); }, target, Clock.systemUTC()),
+                    cluster,
                     target,
                     clock,
                     background,
