@@ -12,7 +12,7 @@ import java.util.Objects;
  */
 public interface Plugin {
     /** The version of the plugin API. It increases with every change that can break an existing plugin. */
-    int API_VERSION = 1;
+    int API_VERSION = 2;
 
     /**
      * Returns {@link #API_VERSION}. The compiler copies the constant into the plugin, so the result is the version that

@@ -66,6 +66,11 @@ public interface AnsibleModule<A extends Record> {
         return false;
     }
 
+    /** Returns the modules that Ansible selects instead of this one, and whose {@code module_defaults} it then applies too. */
+    default Set<String> listDelegates(String calledName) {
+        return Set.of();
+    }
+
     default ModuleSyntax syntax() {
         return ModuleSyntax.USUAL;
     }
