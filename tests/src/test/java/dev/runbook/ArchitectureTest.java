@@ -80,6 +80,7 @@ class ArchitectureTest {
             "StepSafeguards.java: command",
             "TypedTask.java: debug",
             // Lookups
+            "FirstFoundLookup.java: template",
             "Lookups.java: file",
             "Lookups.java: template",
             // Facts and variables
@@ -87,12 +88,14 @@ class ArchitectureTest {
             "FactGathering.java: hostname",
             "HostVariables.java: user",
             "InventoryIndex.java: hostname",
+            "TaskResults.java: group",
             "TaskScope.java: user",
             // Keywords, arguments and settings
             "ArgumentSpecs.java: raw",
             "PlayReader.java: file",
             "PlayRun.java: gather_facts",
             "PlaybookFiles.java: replace",
+            "LoopSyntax.java: pause",
             "TaskLoop.java: pause",
             "TaskScope.java: gather_facts");
 

@@ -116,6 +116,7 @@ class HintsTest {
             "--bump-revision",
             "--mark-compacted",
             "--wal-dir",
+            "--feature-gates",
             "--force-new-cluster",
             "--recover-from",
             "--auto-compaction-retention",

@@ -194,4 +194,9 @@ public class PackageModule extends StepModule<PackageStep.Parameters> {
     public StepReport reportTypedStep(Supplier<RawStepParameter> parameters) {
         return REPORT;
     }
+
+    @Override
+    public Set<String> listDelegates(String calledName) {
+        return calledName.equals("package") ? Set.of("apt", "dnf", "dnf5", "yum") : Set.of();
+    }
 }

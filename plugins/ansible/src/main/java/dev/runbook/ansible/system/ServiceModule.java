@@ -104,4 +104,9 @@ public class ServiceModule extends StepModule<SystemdServiceStep.Parameters> {
             return status.isEmpty() ? Map.of() : Map.of("status", status);
         }
     }
+
+    @Override
+    public Set<String> listDelegates(String calledName) {
+        return calledName.equals("service") ? Set.of("systemd", "systemd_service") : Set.of();
+    }
 }

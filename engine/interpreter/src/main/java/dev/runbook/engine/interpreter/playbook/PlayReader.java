@@ -8,13 +8,13 @@ import dev.runbook.engine.formats.yaml.YamlValue.MappingEntry;
 import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
 import dev.runbook.engine.formats.yaml.YamlValue.Sequence;
 import dev.runbook.engine.interpreter.model.FreeForm;
+import dev.runbook.engine.interpreter.model.LoopSyntax;
 import dev.runbook.engine.interpreter.model.Play;
 import dev.runbook.engine.interpreter.model.PlayNode;
 import dev.runbook.engine.interpreter.model.Refusals;
 import dev.runbook.engine.interpreter.model.Role;
 import dev.runbook.engine.interpreter.model.Task;
 import dev.runbook.engine.interpreter.stage.Stages;
-import dev.runbook.engine.interpreter.variables.TaskLoop;
 import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.language.PlayControl;
 import dev.runbook.engine.language.TaskSyntax;
@@ -89,7 +89,7 @@ public record PlayReader(PlaybookFiles files, Stages stages, Play play, StaticEv
                             "register the result under one name, and derive the other variables with `set_fact`")
                     .at(register.position());
         }
-        TaskLoop.checkSyntax(task);
+        LoopSyntax.check(task);
         var module = task.getModule();
         if (module.equals("action") || module.equals("local_action")) {
             return readTask(rewriteAction(task));

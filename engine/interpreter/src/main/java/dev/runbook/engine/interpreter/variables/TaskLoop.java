@@ -1,10 +1,10 @@
 package dev.runbook.engine.interpreter.variables;
 
 import dev.runbook.api.module.ModuleArguments;
-import dev.runbook.engine.formats.text.SpellingSuggester;
 import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.formats.yaml.YamlValue.MappingEntry;
 import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
+import dev.runbook.engine.interpreter.model.LoopSyntax;
 import dev.runbook.engine.interpreter.model.Refusals;
 import dev.runbook.engine.interpreter.model.Task;
 import dev.runbook.engine.jinja.JinjaException;
@@ -26,26 +26,11 @@ import java.util.Set;
 public record TaskLoop(TaskScope scope) {
     private static final int MAX_LABEL_LENGTH = 60;
 
-    private static final List<String> CONTROLS =
-            List.of("loop_var", "index_var", "label", "pause", "extended", "extended_allitems", "break_when");
-
     /** The fields that can identify an item, in the order of preference. */
     private static final List<String> LABEL_FIELDS = List.of("name", "path", "dest", "key");
 
     public static boolean hasLoop(Task task) {
-        return findEntry(task).isPresent();
-    }
-
-    private static Optional<MappingEntry> findEntry(Task task) {
-        return task.own().entries().stream()
-                .filter(entry -> isLoop(task, entry))
-                .findFirst();
-    }
-
-    /** As in Ansible, {@code loop} without a value is no loop. */
-    private static boolean isLoop(Task task, MappingEntry entry) {
-        return (entry.name().equals("loop") && task.find("loop").isPresent())
-                || entry.name().startsWith("with_");
+        return LoopSyntax.findEntry(task).isPresent();
     }
 
     private Optional<YamlValue> findControl(String key) {
@@ -58,7 +43,7 @@ public record TaskLoop(TaskScope scope) {
 
     /** Returns the variables of each iteration. */
     public List<Map<String, Object>> listIterations() {
-        var entry = findEntry(scope.task()).orElseThrow();
+        var entry = LoopSyntax.findEntry(scope.task()).orElseThrow();
         List<Object> items;
         try {
             items = listItems(entry);
@@ -117,29 +102,6 @@ public record TaskLoop(TaskScope scope) {
             loop.put("previtem", items.get(index - 1));
         }
         return loop;
-    }
-
-    /** Refuses the forms of a loop that Ansible rejects when it reads the task. */
-    public static void checkSyntax(Task task) {
-        var loops = task.own().entries().stream()
-                .filter(entry -> isLoop(task, entry))
-                .toList();
-        if (loops.size() > 1
-                || (loops.size() == 1 && task.find(loops.getFirst().name()).isEmpty())) {
-            throw Refusals.create("wrong-value", "a task can have only one loop, which needs a value", "")
-                    .at(loops.getLast().key().position());
-        }
-        for (var entry : task.find("loop_control")
-                .map(value -> Task.asMapping(value, "loop_control").entries())
-                .orElse(List.of())) {
-            if (!CONTROLS.contains(entry.name())) {
-                throw Refusals.create(
-                                "wrong-value",
-                                "loop_control cannot have the key " + entry.name(),
-                                SpellingSuggester.buildHint(entry.name(), CONTROLS))
-                        .at(entry.key().position());
-            }
-        }
     }
 
     public Duration getPause() {

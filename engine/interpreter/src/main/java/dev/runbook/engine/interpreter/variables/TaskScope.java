@@ -918,9 +918,11 @@ public final class TaskScope {
                         found = entry.value() instanceof Scalar text && text.isTemplate()
                                 ? evaluateMapping(text, "the defaults of a module")
                                 : Task.readVariables(Optional.of(entry.value()));
-                    } else if ((module + ">" + name)
-                            .matches(
-                                    "package>(apt|dnf5?|yum)|service>systemd(_service)?|(ping|debug)>(group/)?testgroup")) {
+                    } else if (name.endsWith("testgroup")
+                            || sources.modules()
+                                    .find(task)
+                                    .filter(it -> it.listDelegates(module).contains(name))
+                                    .isPresent()) {
                         // Ansible applies the defaults of the module that it selects for the host, and those of its
                         // only group.
                         throw Refusals.unsupported(

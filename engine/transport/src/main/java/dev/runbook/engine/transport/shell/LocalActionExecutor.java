@@ -168,22 +168,26 @@ record LocalActionExecutor(RemoteShellNode node, SharedFileRegistry shared, Dura
             throws ShellDisconnectedException, InterruptedException {
         shared.beginDownload(send);
         try {
-        for (var copy = shared.findCopyOnAnotherHost(node, send);
-                copy.isPresent();
-                copy = shared.waitForCompleteCopyOnAnotherHost(node, send, cancelled)) {
-            var other = copy.get().holder().name();
-            onStatus.accept("downloading from " + other);
-            var first = copy.get().send();
-            var fetching = new HostToHostFileTransfer(
-                    copy.get().holder(), first.path(), first.sharedAt().orElseThrow(), send, grace);
-            var failure = fetching.execute(shell, onProgress);
-            if (failure.isEmpty()) {
-                return true;
+            for (var copy = shared.findCopyOnAnotherHost(node, send);
+                    copy.isPresent();
+                    copy = shared.waitForCompleteCopyOnAnotherHost(node, send, cancelled)) {
+                var other = copy.get().holder().name();
+                onStatus.accept("downloading from " + other);
+                var first = copy.get().send();
+                var fetching = new HostToHostFileTransfer(
+                        copy.get().holder(), first.path(), first.sharedAt().orElseThrow(), send, grace);
+                var failure = fetching.execute(shell, onProgress);
+                if (failure.isEmpty()) {
+                    return true;
+                }
+                if (copy.get().complete() || !fetching.isSourceReachable()) {
+                    onStatus.accept("download from " + other + " failed (" + failure.get()
+                            + "); uploading from this machine instead");
+                    return false;
+                }
             }
-            if (copy.get().complete() || !fetching.isSourceReachable()) {
-                onStatus.accept("download from " + other + " failed (" + failure.get()
-                        + "); uploading from this machine instead");
-                return false; } } return false; } finally {
+            return false;
+        } finally {
             shared.endDownload(send);
         }
     }

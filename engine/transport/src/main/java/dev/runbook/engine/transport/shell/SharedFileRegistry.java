@@ -1,10 +1,10 @@
 package dev.runbook.engine.transport.shell;
 
-import java.util.ArrayList;
-import java.util.List;
 import dev.runbook.api.action.TransferAction.SendFile;
 import dev.runbook.engine.transport.shell.wire.Deadline;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -92,7 +92,8 @@ public final class SharedFileRegistry {
      */
     synchronized boolean tryWithdraw(RemoteShellNode holder, String path) throws InterruptedException {
         var offered = copies.values().stream()
-                .filter(copy -> copy.holder().equals(holder) && copy.send().path().equals(path))
+                .filter(copy ->
+                        copy.holder().equals(holder) && copy.send().path().equals(path))
                 .map(copy -> copy.send().sha256())
                 .toList();
         if (downloads.stream().anyMatch(send -> offered.contains(send.sha256()))) {

@@ -1,6 +1,5 @@
 package dev.runbook.etcd.core.bbolt;
 
-import java.util.Arrays;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
@@ -8,6 +7,7 @@ import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -26,8 +26,6 @@ public final class BboltWriter {
         static Element ofChild(byte[] firstKey, long page) {
             return new Element(ByteBuffer.wrap(firstKey), allocate(0), page);
         }
-
-        
 
         int size() {
             return BboltPage.ELEMENT + key.limit() + value.limit();
@@ -104,7 +102,8 @@ public final class BboltWriter {
     /** Writes the list of buckets and the meta pages. */
     public void finish() throws IOException {
         var elements = new ArrayList<Element>();
-        buckets.forEach((name, value) -> elements.add(Element.ofEntry(name.getBytes(StandardCharsets.ISO_8859_1), value)));
+        buckets.forEach(
+                (name, value) -> elements.add(Element.ofEntry(name.getBytes(StandardCharsets.ISO_8859_1), value)));
         long root = writePage(BboltPage.LEAF, BboltPage.BUCKET, elements);
         for (long number = 0; number < 2; number++) {
             var page = allocate(pageBytes).putLong(number).putLong(META);

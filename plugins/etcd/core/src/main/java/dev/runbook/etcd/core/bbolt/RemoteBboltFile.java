@@ -1,6 +1,5 @@
 package dev.runbook.etcd.core.bbolt;
 
-import java.util.Set;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.lang.foreign.MemorySegment;
@@ -14,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.function.BiPredicate;
 
 /**

@@ -1,8 +1,8 @@
 package dev.runbook.etcd.core.bbolt;
 
-import java.nio.ByteBuffer;
 import dev.runbook.api.model.Sha256;
 import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.Optional;

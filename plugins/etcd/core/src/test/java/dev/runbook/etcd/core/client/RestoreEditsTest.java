@@ -95,7 +95,8 @@ class RestoreEditsTest {
     @Test
     void declinesSnapshotWithUnknownBucket() throws Exception {
         var snapshot = open(replaceBucket("future", new TreeMap<>()));
-        assertThat(RestoreEdits.compute(snapshot, InitialCluster.of(peers), TOKEN, BUMP)).isEmpty();
+        assertThat(RestoreEdits.compute(snapshot, InitialCluster.of(peers), TOKEN, BUMP))
+                .isEmpty();
     }
 
     @Test
@@ -125,14 +126,17 @@ class RestoreEditsTest {
         var first = members.firstEntry().getValue();
         assertThat(first.etcdctl("alarm", "disarm")).contains("NOSPACE");
         assertThat(first.etcdctl("user", "list")).isEqualTo("alice\n");
-        assertThat(call(first, "lease/timetolive", Map.of("ID", 7, "keys", true)).path("keys")).hasSize(1);
+        assertThat(call(first, "lease/timetolive", Map.of("ID", 7, "keys", true))
+                        .path("keys"))
+                .hasSize(1);
         for (var name : peers.keySet()) {
             var member = members.remove(name);
             assertThat(member).isNotNull();
             putKeys(member, "/new/" + name, 20);
             call(member, "maintenance/defragment", Map.of());
             member.kill();
-            members.put(name, start(name, dataDirectories.getOrDefault(name, "")).awaitReady());
+            members.put(
+                    name, start(name, dataDirectories.getOrDefault(name, "")).awaitReady());
         }
         var contact = members.firstEntry().getValue();
         var keys = EtcdGateway.readAllKeys(contact).path("kvs");
@@ -150,18 +154,24 @@ class RestoreEditsTest {
     /** Returns a snapshot with a tree of three levels, free pages, a lease, a user, a removed member and an alarm. */
     private byte[] generateSnapshot() throws Exception {
         var peer = Map.of("m1", LocalEtcd.newPeerUrl());
-        try (var etcd = LocalEtcd.start(binary("etcd"), directory, "m1", "source", peer, "before", QUICK).awaitReady()) {
+        try (var etcd = LocalEtcd.start(binary("etcd"), directory, "m1", "source", peer, "before", QUICK)
+                .awaitReady()) {
             putKeys(etcd, "/deleted/", 100);
             putKeys(etcd, "/kept/", 400);
-            var deleted = call(etcd, "kv/deleterange", Map.of("key", encode("/deleted/"), "range_end", encode("/deleted0")));
+            var deleted =
+                    call(etcd, "kv/deleterange", Map.of("key", encode("/deleted/"), "range_end", encode("/deleted0")));
             call(etcd, "kv/compaction", Map.of("revision", EtcdGateway.getRevision(deleted), "physical", true));
             call(etcd, "lease/grant", Map.of("ID", 7, "TTL", 3600));
             call(etcd, "kv/put", Map.of("key", encode("/leased"), "value", new byte[1], "lease", 7));
             putKeys(etcd, "/kept/", 10);
             call(etcd, "auth/role/add", Map.of("name", "reader"));
             call(etcd, "auth/user/add", Map.of("name", "alice", "password", "password"));
-            var learner = call(etcd, "cluster/member/add", Map.of("peerURLs", List.of(LocalEtcd.newPeerUrl()), "isLearner", true));
-            call(etcd, "cluster/member/remove", Map.of("ID", learner.at("/member/ID").asString()));
+            var learner = call(
+                    etcd, "cluster/member/add", Map.of("peerURLs", List.of(LocalEtcd.newPeerUrl()), "isLearner", true));
+            call(
+                    etcd,
+                    "cluster/member/remove",
+                    Map.of("ID", learner.at("/member/ID").asString()));
             var own = learner.at("/header/member_id").asString();
             call(etcd, "maintenance/alarm", Map.of("action", "ACTIVATE", "memberID", own, "alarm", "NOSPACE"));
             return Files.readAllBytes(EtcdGateway.saveSnapshot(etcd, directory.resolve("generated.db")));
@@ -169,7 +179,8 @@ class RestoreEditsTest {
     }
 
     private RestoreEdits compareWithEtcdutl(byte[] snapshot, OptionalLong bump) throws Exception {
-        var edits = RestoreEdits.compute(open(snapshot), InitialCluster.of(peers), TOKEN, bump).orElseThrow();
+        var edits = RestoreEdits.compute(open(snapshot), InitialCluster.of(peers), TOKEN, bump)
+                .orElseThrow();
         var edited = apply(edits.patch(), snapshot);
         var expected = restoreWithEtcdutl(snapshot, "b", bump);
         assertThat(listEntries(edited)).isEqualTo(listEntries(Files.readAllBytes(expected)));
@@ -215,7 +226,8 @@ class RestoreEditsTest {
     }
 
     private long readStatusHash(Path database) throws Exception {
-        var output = LocalBinaries.run(directory, binary("etcdutl").toString(), "snapshot", "status", database.toString());
+        var output =
+                LocalBinaries.run(directory, binary("etcdutl").toString(), "snapshot", "status", database.toString());
         return Long.parseLong(output.substring(0, output.indexOf(',')), 16);
     }
 
@@ -225,7 +237,8 @@ class RestoreEditsTest {
         for (var bucket : file.listBuckets()) {
             entries.add(bucket);
             file.readBucketEntries(bucket)
-                    .forEach((key, value) -> entries.add(key + "=" + HexFormat.of().formatHex(value)));
+                    .forEach((key, value) ->
+                            entries.add(key + "=" + HexFormat.of().formatHex(value)));
         }
         return entries;
     }
@@ -243,8 +256,8 @@ class RestoreEditsTest {
     }
 
     private static RemoteBboltFile<RuntimeException> open(byte[] file) {
-        return RemoteBboltFile.open(
-                (offset, length) -> Arrays.copyOfRange(file, (int) offset, (int) Math.min(file.length, offset + length)));
+        return RemoteBboltFile.open((offset, length) ->
+                Arrays.copyOfRange(file, (int) offset, (int) Math.min(file.length, offset + length)));
     }
 
     private LocalEtcd start(String name, String dataDirectory, String... flags) throws IOException {
@@ -252,7 +265,8 @@ class RestoreEditsTest {
         // Otherwise, etcd refuses a new member for 5 s after each restart.
         all.add("--strict-reconfig-check=false");
         all.addAll(List.of(flags));
-        var member = LocalEtcd.start(binary("etcd"), directory, name, dataDirectory, peers, TOKEN, all.toArray(String[]::new));
+        var member = LocalEtcd.start(
+                binary("etcd"), directory, name, dataDirectory, peers, TOKEN, all.toArray(String[]::new));
         started.add(member);
         return member;
     }
@@ -261,7 +275,8 @@ class RestoreEditsTest {
         var _ = EtcdGateway.readAllKeys(member);
         for (int first = 0; first < count; first += 100) {
             var puts = IntStream.range(first, Math.min(count, first + 100))
-                    .mapToObj(number -> Map.of("request_put", Map.of("key", encode(prefix + number), "value", new byte[1900])))
+                    .mapToObj(number ->
+                            Map.of("request_put", Map.of("key", encode(prefix + number), "value", new byte[1900])))
                     .toList();
             call(member, "kv/txn", Map.of("success", puts));
         }

@@ -3,7 +3,7 @@
 
 # Prints one line "FINDING SUBJECT" for each fault.
 doctor_check_boot() { # units directories file...
-    local units="$1" directories="$2" unit
+    local units="$1" directories="$2" unit directory
     shift 2
     for unit in $units; do
         doctor_visited=

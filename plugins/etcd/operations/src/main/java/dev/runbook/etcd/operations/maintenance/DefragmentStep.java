@@ -1,6 +1,5 @@
 package dev.runbook.etcd.operations.maintenance;
 
-import dev.runbook.etcd.cluster.components.LeaderLeases;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SuggestedCommand;
@@ -12,6 +11,7 @@ import dev.runbook.engine.jinja.JinjaCondition;
 import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.etcd.cluster.availability.MemberOperationPlanner;
 import dev.runbook.etcd.cluster.availability.RollingRestart;
+import dev.runbook.etcd.cluster.components.LeaderLeases;
 import dev.runbook.etcd.cluster.datadir.DefragTempFileCheck;
 import dev.runbook.etcd.cluster.etcdctl.EtcdctlConnection;
 import dev.runbook.etcd.cluster.facts.HostFacts;
@@ -211,7 +211,8 @@ public final class DefragmentStep extends ControlPlaneStep<DefragmentStep.Parame
                 endpoint,
                 deadline,
                 protectsClients && !longPause ? Optional.of(LONG_PAUSE) : Optional.empty(),
-                Optional.of(member.data().path() + "/member/snap").filter(_ -> member.data().memberPresent())));
+                Optional.of(member.data().path() + "/member/snap")
+                        .filter(_ -> member.data().memberPresent())));
         serving.awaitServingMembers(actions, deadline);
         serving.buildWriteCheck(parameters.slowestWrite()).ifPresent(actions::add);
         // The member has caught up, because it answers a write only after it has applied every earlier entry.

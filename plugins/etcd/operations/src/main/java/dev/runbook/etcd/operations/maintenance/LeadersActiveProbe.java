@@ -1,7 +1,7 @@
 package dev.runbook.etcd.operations.maintenance;
 
-import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.model.StoredName;
 import dev.runbook.engine.transport.shell.wire.Deadline;
 import dev.runbook.etcd.cluster.action.SshTunnelProbe;

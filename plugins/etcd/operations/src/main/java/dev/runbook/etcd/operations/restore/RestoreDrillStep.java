@@ -298,7 +298,7 @@ public final class RestoreDrillStep extends ControlPlaneStep<RestoreDrillStep.Pa
                         : RestoreSnapshot.DatabaseSource.COPIED_SNAPSHOT;
                 // The controller has verified the checksum of the unchanged snapshot.
                 actions.add(RestoreSnapshot.intoTemporaryDirectory(
-                        scratch, tool, uploaded, spec, parameters.skipHashCheck() || hasAuth, time)
+                                scratch, tool, uploaded, spec, parameters.skipHashCheck() || hasAuth, time)
                         .preferEditing(source, host.restore().version()));
             }
             actions.addAll(members);

@@ -1,6 +1,5 @@
 package dev.runbook.etcd.operations.restore;
 
-import dev.runbook.etcd.operations.restore.RestoreSnapshot.DatabaseSource;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.PathAttributes;
@@ -31,6 +30,7 @@ import dev.runbook.etcd.cluster.snapshot.SnapshotOnHost;
 import dev.runbook.etcd.core.config.startup.EtcdVersion;
 import dev.runbook.etcd.core.identity.InitialCluster;
 import dev.runbook.etcd.core.identity.PeerUrl;
+import dev.runbook.etcd.operations.restore.RestoreSnapshot.DatabaseSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -282,7 +282,8 @@ final class RestorePlanner {
         // Without a download, nobody has checked the pages. A snapshot that was on the host may be the only copy.
         if (!remoteOnly) {
             restore = restore.preferEditing(
-                    inPlace.isPresent() ? DatabaseSource.COPIED_SNAPSHOT : DatabaseSource.MOVED_SNAPSHOT, tool.version());
+                    inPlace.isPresent() ? DatabaseSource.COPIED_SNAPSHOT : DatabaseSource.MOVED_SNAPSHOT,
+                    tool.version());
         }
         actions.add(restore);
         layout.copyDataDirectoryAttributes(actions);

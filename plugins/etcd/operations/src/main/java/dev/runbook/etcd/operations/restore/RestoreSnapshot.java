@@ -1,9 +1,5 @@
 package dev.runbook.etcd.operations.restore;
 
-import dev.runbook.etcd.core.config.startup.EtcdVersion;
-import dev.runbook.etcd.core.snapshot.RestoreEdits;
-import java.util.stream.Stream;
-import dev.runbook.api.action.Execution;
 import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.createFailedResult;
 import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.createPreconditionFailedResult;
 import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.createSuccessResult;
@@ -14,8 +10,8 @@ import static dev.runbook.engine.transport.shell.script.ScriptArguments.getParen
 import static dev.runbook.engine.transport.shell.script.ScriptArguments.normalizePath;
 
 import dev.runbook.api.action.ActionId;
+import dev.runbook.api.action.Execution;
 import dev.runbook.api.action.RollbackStrategy;
-import dev.runbook.api.action.ShellCall;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.PathState;
@@ -35,13 +31,16 @@ import dev.runbook.etcd.cluster.simulation.SimulatedControlPlane;
 import dev.runbook.etcd.cluster.simulation.SimulatedEtcdStore;
 import dev.runbook.etcd.cluster.simulation.TimedAction;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
+import dev.runbook.etcd.core.config.startup.EtcdVersion;
 import dev.runbook.etcd.core.identity.InitialCluster;
+import dev.runbook.etcd.core.snapshot.RestoreEdits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /**
  * Creates the data directory of a new member from a snapshot. The directory must not exist, but its parent must.
@@ -65,8 +64,8 @@ public record RestoreSnapshot(
         Optional<MemberDataLocation> replaces,
         Optional<String> origin,
         OptionalLong sizeInPlace,
- Optional<DatabaseSource> database)
- implements ControlPlaneAction, TimedAction, MemberDataRestore, AttemptForTrial.Preparation {
+        Optional<DatabaseSource> database)
+        implements ControlPlaneAction, TimedAction, MemberDataRestore, AttemptForTrial.Preparation {
     /** The suffix of the file next to the data directory that records a completed restore. */
     static final String RESTORE_MARKER_SUFFIX = ".restored";
 
@@ -93,13 +92,37 @@ public record RestoreSnapshot(
             Optional<MemberDataLocation> replaces,
             Optional<String> origin,
             OptionalLong sizeInPlace) {
-        this(tool, snapshot, dataDir, walDir, member, attributes, skipHashCheck, deadline, replaces, origin, sizeInPlace, Optional.empty());
+        this(
+                tool,
+                snapshot,
+                dataDir,
+                walDir,
+                member,
+                attributes,
+                skipHashCheck,
+                deadline,
+                replaces,
+                origin,
+                sizeInPlace,
+                Optional.empty());
     }
 
     /** Returns an action that edits the snapshot or its copy, if the edits are verified for the version of the tool. */
     RestoreSnapshot preferEditing(DatabaseSource source, EtcdVersion toolVersion) {
         var verified = Optional.of(source).filter(_ -> RestoreEdits.isVerifiedFor(toolVersion));
-        return new RestoreSnapshot(tool, snapshot, dataDir, walDir, member, attributes, skipHashCheck, deadline, replaces, origin, sizeInPlace, verified);
+        return new RestoreSnapshot(
+                tool,
+                snapshot,
+                dataDir,
+                walDir,
+                member,
+                attributes,
+                skipHashCheck,
+                deadline,
+                replaces,
+                origin,
+                sizeInPlace,
+                verified);
     }
 
     boolean movesSnapshot() {
@@ -108,8 +131,9 @@ public record RestoreSnapshot(
 
     /** Says what writes the database, for the plan. */
     String describeMethod() {
-        return database.map(source -> (source == DatabaseSource.MOVED_SNAPSHOT ? "the uploaded snapshot" : "a copy of the snapshot")
-                        + " becomes its database, and " + tool.program() + " writes only its log")
+        return database.map(source ->
+                        (source == DatabaseSource.MOVED_SNAPSHOT ? "the uploaded snapshot" : "a copy of the snapshot")
+                                + " becomes its database, and " + tool.program() + " writes only its log")
                 .orElse(tool.program() + " writes its database and its log");
     }
 
@@ -160,7 +184,9 @@ public record RestoreSnapshot(
     private List<String> buildArguments(String source, String target) {
         var arguments = new ArrayList<>(List.of(
                 "snapshot",
-                "restore", source, "--name=" + member.name(),
+                "restore",
+                source,
+                "--name=" + member.name(),
                 "--initial-cluster=" + member.initialCluster(),
                 "--initial-cluster-token=" + member.token(),
                 "--initial-advertise-peer-urls=" + String.join(",", member.peerUrls()),

@@ -1,7 +1,7 @@
 package dev.runbook.etcd.operations.restore;
 
-import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.Execution;
+import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.ShellCall;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.engine.transport.SudoLogPolicy;

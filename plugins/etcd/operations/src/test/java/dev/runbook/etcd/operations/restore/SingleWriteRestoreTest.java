@@ -59,7 +59,7 @@ class SingleWriteRestoreTest {
     private byte[] snapshot;
     private RemoteShellNode node;
     private String etcdutl;
-    
+
     private long number;
 
     @BeforeEach
@@ -107,10 +107,12 @@ class SingleWriteRestoreTest {
         assertThat(findNote(execute(restore))).isEmpty();
 
         assertRestored();
-        assertThat(Files.getAttribute(work.resolve("new/member/snap/db"), "unix:ino")).isEqualTo(inode);
+        assertThat(Files.getAttribute(work.resolve("new/member/snap/db"), "unix:ino"))
+                .isEqualTo(inode);
         assertThat(Files.readString(directory.resolve("calls")))
-                .containsPattern("sync -f \\S*new.part \\S*new-wal\nsync .*new.part.edits \\.\ntruncate .*\nsync .*/snap/db .*\n"
-                        + "(.*\n)*sync .*new.restored\n");
+                .containsPattern(
+                        "sync -f \\S*new.part \\S*new-wal\nsync .*new.part.edits \\.\ntruncate .*\nsync .*/snap/db .*\n"
+                                + "(.*\n)*sync .*new.restored\n");
         assertThat(execute(restore)).isInstanceOf(ActionResult.UnchangedResult.class);
     }
 
@@ -138,11 +140,16 @@ class SingleWriteRestoreTest {
 
     @Test
     void rollbackDeletesPartlyEditedSnapshot() throws Exception {
-        assertThat(executeWithFailingCall(restore(DatabaseSource.MOVED_SNAPSHOT), 3).succeeded()).isFalse();
+        assertThat(executeWithFailingCall(restore(DatabaseSource.MOVED_SNAPSHOT), 3)
+                        .succeeded())
+                .isFalse();
         assertThat(upload).doesNotExist();
 
-        assertThat(execute(new RemoveRestoredData(work + "/new", Optional.of(work + "/new-wal"))).succeeded()).isTrue();
-        assertThat(execute(new FileAction.RemoveUploadedFile(upload.toString())).succeeded()).isTrue();
+        assertThat(execute(new RemoveRestoredData(work + "/new", Optional.of(work + "/new-wal")))
+                        .succeeded())
+                .isTrue();
+        assertThat(execute(new FileAction.RemoveUploadedFile(upload.toString())).succeeded())
+                .isTrue();
 
         assertThat(work).isEmptyDirectory();
     }
@@ -189,7 +196,9 @@ class SingleWriteRestoreTest {
     }
 
     private void rollBack() throws IOException {
-        assertThat(execute(new RemoveRestoredData(work + "/new", Optional.of(work + "/new-wal"))).succeeded()).isTrue();
+        assertThat(execute(new RemoveRestoredData(work + "/new", Optional.of(work + "/new-wal")))
+                        .succeeded())
+                .isTrue();
         Files.write(upload, snapshot);
         assertThat(work.toFile().list()).containsExactly("snapshot.db");
         Files.deleteIfExists(directory.resolve("calls"));

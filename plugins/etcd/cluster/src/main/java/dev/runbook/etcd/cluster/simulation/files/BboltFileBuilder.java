@@ -1,10 +1,8 @@
 package dev.runbook.etcd.cluster.simulation.files;
 
-import dev.runbook.etcd.core.bbolt.SnapshotFileHash;
-import dev.runbook.etcd.core.bbolt.PageBuffer;
-import dev.runbook.api.model.Sha256;
 import dev.runbook.etcd.core.bbolt.BboltWriter;
-import java.io.ByteArrayOutputStream;
+import dev.runbook.etcd.core.bbolt.PageBuffer;
+import dev.runbook.etcd.core.bbolt.SnapshotFileHash;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -34,7 +32,7 @@ public final class BboltFileBuilder {
 
     public static byte[] build(Map<String, SortedMap<byte[], byte[]>> buckets) {
         var pages = new PageBuffer();
- var writer = new BboltWriter(pages);
+        var writer = new BboltWriter(pages);
         try {
             for (var bucket : new TreeMap<>(buckets).entrySet()) {
                 for (var entry : bucket.getValue().entrySet()) {
