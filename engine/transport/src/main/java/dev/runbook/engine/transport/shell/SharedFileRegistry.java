@@ -90,6 +90,7 @@ public final class SharedFileRegistry {
      * Stops offering a host's copy to other hosts, unless one of them is downloading that copy. In that case, waits
      * briefly and returns false.
      */
+    @SuppressWarnings("WaitNotInLoop") // the caller repeats the call until its deadline
     synchronized boolean tryWithdraw(RemoteShellNode holder, String path) throws InterruptedException {
         var offered = copies.values().stream()
                 .filter(copy ->

@@ -24,6 +24,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -130,8 +131,7 @@ class RestoreEditsTest {
                         .path("keys"))
                 .hasSize(1);
         for (var name : peers.keySet()) {
-            var member = members.remove(name);
-            assertThat(member).isNotNull();
+            var member = Objects.requireNonNull(members.remove(name));
             putKeys(member, "/new/" + name, 20);
             call(member, "maintenance/defragment", Map.of());
             member.kill();

@@ -24,6 +24,7 @@ import dev.runbook.etcd.core.snapshot.SampleSnapshots;
 import dev.runbook.etcd.core.snapshot.SnapshotFile;
 import dev.runbook.etcd.operations.restore.RestoreSnapshot.DatabaseSource;
 import java.io.IOException;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -109,10 +110,14 @@ class SingleWriteRestoreTest {
         assertRestored();
         assertThat(Files.getAttribute(work.resolve("new/member/snap/db"), "unix:ino"))
                 .isEqualTo(inode);
-        assertThat(Files.readString(directory.resolve("calls")))
-                .containsPattern(
-                        "sync -f \\S*new.part \\S*new-wal\nsync .*new.part.edits \\.\ntruncate .*\nsync .*/snap/db .*\n"
-                                + "(.*\n)*sync .*new.restored\n");
+        assertThat(Files.readString(directory.resolve("calls"))).containsPattern("""
+                        sync -f \\S*new.part \\S*new-wal
+                        sync .*new.part.edits \\.
+                        truncate .*
+                        sync .*/snap/db .*
+                        (.*
+                        )*sync .*new.restored
+                        """);
         assertThat(execute(restore)).isInstanceOf(ActionResult.UnchangedResult.class);
     }
 
