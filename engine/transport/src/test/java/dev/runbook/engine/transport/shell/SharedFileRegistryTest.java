@@ -187,6 +187,26 @@ class SharedFileRegistryTest {
         }
     }
 
+    /** A restore makes the file a database, in which late bytes would overwrite newer pages. */
+    @Test
+    void abandonedDownloadWritesNothingWhenItsDataArrivesLate() throws Exception {
+        var script = """
+            cd %s
+            { until [ -e abandoned ]; do sleep 0.1; done; echo late; } | rb_decompress_limited none 100 >file.part &
+            rb_await_download file $! 0
+            : >abandoned
+            wait
+            sleep 0.3
+            """.formatted(directory);
+        var start = new ShellLauncher("a", "root", new PrivilegeEscalation.NoPrivilegeEscalation(), settings("a"));
+        try (var shell = start.launchShell(new LocalTransport(), true)) {
+            assertThat(shell.query(List.of("eval", script), Deadline.after(TIMEOUT))
+                            .status())
+                    .isZero();
+        }
+        assertThat(directory.resolve("file.part")).isEmptyFile();
+    }
+
     @Test
     void uploadsDirectlyWhenSourceHostIsUnreachable() throws Exception {
         var bytes = new byte[3_000_001];

@@ -113,11 +113,12 @@ rb_download_from_store() {
 
 # Stops just after the expected size, because the file is written to a disk that services use. Unlike a pipe through head,
 # a file size limit does not copy the data again. POSIX counts the limit in blocks of 512 bytes.
-rb_decompress_limited() ( # zstd|gzip|none size
+# Like rb_decompress, this function replaces its shell.
+rb_decompress_limited() { # zstd|gzip|none size
     trap '' XFSZ
     ulimit -f "$(($2 / 512 + 1))"
     rb_decompress "$1"
-)
+}
 
 rb_reject_oversized() { # path size
     [ "$(stat -c %s -- "$1.part")" -gt "$2" ] || return 0

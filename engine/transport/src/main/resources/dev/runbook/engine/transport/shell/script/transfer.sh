@@ -79,8 +79,7 @@ rb_inspect_partial_file() {
 }
 
 # Receives a file. Receiving uses at most one CPU and runs at normal priority, because a lower priority would stall the
-# transfer on a busy node. An earlier attempt that is still writing does no harm, because it writes the same bytes at
-# the same offsets. If other hosts fetch the file from this host, a compressed copy is kept during the transfer.
+# transfer on a busy node. If other hosts fetch the file from this host, a compressed copy is kept during the transfer.
 rb_receive() { # path zstd|gzip|none received-mib shared
     local path="$1" compression="$2" received_mib="$3" is_shared="$4" file
     rb_enter_upload_directory "$path"
@@ -95,11 +94,13 @@ rb_receive() { # path zstd|gzip|none received-mib shared
     rm -f -- "$file.part.$compression"
 }
 
+# Replaces the subshell of a pipeline, so that a signal to that process ends the writer. A writer that outlived its
+# transfer could overwrite later changes, such as those of a database.
 rb_decompress() { # zstd|gzip|none
     case $1 in
-        zstd) zstd -dcq ;;
-        gzip) gzip -dc ;;
-        none) cat ;;
+        zstd) exec zstd -dcq ;;
+        gzip) exec gzip -dc ;;
+        none) exec cat ;;
     esac
 }
 
