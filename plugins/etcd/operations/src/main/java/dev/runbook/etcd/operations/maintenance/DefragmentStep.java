@@ -16,6 +16,7 @@ import dev.runbook.etcd.cluster.datadir.DefragTempFileCheck;
 import dev.runbook.etcd.cluster.etcdctl.EtcdctlConnection;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
+import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.planning.ActionListBuilder;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
@@ -216,13 +217,19 @@ public final class DefragmentStep extends ControlPlaneStep<DefragmentStep.Parame
         serving.awaitServingMembers(actions, deadline);
         serving.buildWriteCheck(parameters.slowestWrite()).ifPresent(actions::add);
         // The member has caught up, because it answers a write only after it has applied every earlier entry.
-        if (protectsClients && !shortPause) {
+        if (protectsClients && !shortPause && isUsedByKubernetes(serving)) {
             var leases = CONTROLLERS.stream()
                     .map(controller -> LeaderLeases.getKey(context.cluster(), controller))
                     .toList();
             actions.addWaitForProbe(new LeadersActiveProbe(member.access(), leases), RECOVERY);
         }
         return actions.toList();
+    }
+
+    /** This is decided at planning time, because a long pause can let the leases of the API servers expire. */
+    private static boolean isUsedByKubernetes(MemberOperationPlanner serving) {
+        return !serving.status().apiServers().isEmpty()
+                && !serving.context().isStateFlagSetByEarlierStep(ControlPlaneFlag.API_STOPPED);
     }
 
     private static MemberStatusResult.DatabaseSize getDatabaseSizes(MemberOperationPlanner serving) {

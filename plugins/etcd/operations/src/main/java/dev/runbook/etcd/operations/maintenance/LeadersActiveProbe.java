@@ -17,7 +17,7 @@ import java.util.List;
 
 /**
  * Checks that the Kubernetes controllers renew their leader Leases while the probe watches. A controller that has lost
- * its Lease during the pause of a member has then been replaced. Passes at once if no API server uses the cluster.
+ * its Lease during the pause of a member has then been replaced.
  *
  * @param keys the etcd keys of the Leases. A key that does not exist is ignored.
  */
@@ -53,9 +53,6 @@ record LeadersActiveProbe(EtcdConnectionConfig access, List<String> keys) implem
             throws NodeUnreachableException, MemberUnreachableException {
         var deadline = Deadline.after(timeout.compareTo(OBSERVATION) < 0 ? timeout : OBSERVATION);
         try (var member = connector.open(access)) {
-            if (member.listApiServers().isEmpty()) {
-                return new ProbeResult.ProbeSuccess();
-            }
             long start = member.readStatus().revision();
             var stale = listUnchangedKeys(member, start);
             while (!stale.isEmpty() && !deadline.isExpired() && Deadline.trySleep(POLL_INTERVAL)) {

@@ -179,6 +179,15 @@ class MaintenanceTest {
         assertThat(countWaitsForControllers(longer)).isEqualTo(2);
     }
 
+    @Test
+    void waitsForNoControllerIfNoApiServerUsesCluster() throws IOException {
+        var facts =
+                editAllHosts(HEALTHY, FactEdits.editLiveStatus(live -> copy(live, Map.of("apiServers", List.of()))));
+
+        assertThat(countWaitsForControllers(planMaintain(facts, "rule=db_size > 0", "slow_disk=true")))
+                .isZero();
+    }
+
     private static ClusterFacts withFreeSpace(ClusterFacts facts) {
         return editAllHosts(facts, withDataField("freeBytes", 4096 * MIB));
     }
