@@ -24,7 +24,6 @@ import dev.runbook.etcd.core.snapshot.SampleSnapshots;
 import dev.runbook.etcd.core.snapshot.SnapshotFile;
 import dev.runbook.etcd.operations.restore.RestoreSnapshot.DatabaseSource;
 import java.io.IOException;
-import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -206,7 +205,6 @@ class SingleWriteRestoreTest {
                 .isTrue();
         Files.write(upload, snapshot);
         assertThat(work.toFile().list()).containsExactly("snapshot.db");
-        Files.deleteIfExists(directory.resolve("calls"));
     }
 
     private static Optional<String> findNote(ActionResult result) {
@@ -215,6 +213,8 @@ class SingleWriteRestoreTest {
     }
 
     private ActionResult executeWithFailingCall(Action action, int call) throws IOException {
+        // The lock and earlier actions have synced too.
+        Files.deleteIfExists(directory.resolve("calls"));
         var failing = Files.writeString(directory.resolve("failing"), call + "\n");
         var result = execute(action);
         Files.delete(failing);

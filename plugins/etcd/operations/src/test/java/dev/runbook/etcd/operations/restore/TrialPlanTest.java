@@ -102,7 +102,11 @@ class TrialPlanTest {
                         .getFirst()
                         .execution(new ActionId("run", 1, "1"))
                         .arguments())
-                .contains("api:1", "--memory-limit", "--feature-gates=A=true", "--authorization-mode=Node,RBAC")
+                .contains(
+                        "docker.io/library/api:1",
+                        "--memory-limit",
+                        "--feature-gates=A=true",
+                        "--authorization-mode=Node,RBAC")
                 .noneMatch(argument -> argument.contains("real") || argument.contains("net-host"));
     }
 
