@@ -14,7 +14,9 @@ doctor_check_boot() { # units directories file...
     printf '%s\n' "$directories" | while IFS= read -r directory; do
         [ ! -d "$directory" ] || doctor_check_mount "$directory"
     done
-    [ $# = 0 ] || stat -f -c '%T %n' -- "$@" 2>/dev/null | sed -n -E 's/^(tmpfs|ramfs) /FILE_IN_MEMORY /p'
+    # A link is resolved, so that a file below /run is recognized.
+    [ $# = 0 ] || realpath -z -- "$@" 2>/dev/null | xargs -0 -r stat -f -c '%T %n' -- 2>/dev/null |
+        sed -n -E 's/^(tmpfs|ramfs) /FILE_IN_MEMORY /p'
     case $units in *kubelet*) doctor_print_boot_swap ;; esac
 }
 
@@ -39,12 +41,15 @@ doctor_starts_at_boot() { # unit
 
 # Looks at the disk, because systemd also remembers links in /run, and links that were removed without a reload.
 doctor_is_wanted_by_boot_target() { # unit
-    local root target
+    local root target path
     for target in multi-user graphical default basic sysinit sockets timers paths local-fs; do
-        for root in /etc/systemd/system /usr/lib/systemd/system /lib/systemd/system /run/systemd/generator; do
-            if [ -L "$root/$target.target.wants/$1" ] || [ -L "$root/$target.target.requires/$1" ]; then return 0; fi
+        for root in /etc/systemd/system /usr/lib/systemd/system /lib/systemd/system /usr/local/lib/systemd/system \
+            /run/systemd/generator /run/systemd/generator.early /run/systemd/generator.late; do
+            path=$root/$target.target
+            if [ -L "$path.wants/$1" ] || [ -L "$path.requires/$1" ] || [ -L "$path.upholds/$1" ]; then return 0; fi
+            # A system extension, as on Flatcar, starts its units from a drop-in.
+            if [ -d "$path.d" ] && grep -RqsF -- "$1" "$path.d"; then return 0; fi
         done
-        [ ! -d "/etc/systemd/system/$target.target.d" ] || ! grep -rqsF -- "$1" "/etc/systemd/system/$target.target.d" || return 0
     done
     return 1
 }
@@ -70,6 +75,9 @@ doctor_check_mount() { # directory
 doctor_print_boot_swap() {
     local source unit
     [ "$(readlink /etc/systemd/system/swap.target)" != /dev/null ] || return 0
+    # Many hosts keep the entry, and turn swap off again from a unit or a cron job.
+    ! grep -rqs '^[^#]*swapoff' /etc/systemd/system /usr/lib/systemd/system/kubelet.service.d /etc/rc.local \
+        /etc/rc.d/rc.local /etc/crontab /etc/cron.d /var/spool/cron || return 0
     awk '$1 !~ /^#/ && $3 == "swap" && $4 !~ /(^|,)noauto(,|$)/ { print $1 }' /etc/fstab 2>/dev/null | while read -r source; do
         case $source in
             UUID=*) source=/dev/disk/by-uuid/${source#*=} ;;
