@@ -21,7 +21,8 @@ record InstallRunbook(ServiceLayout layout, List<ServiceFile> files, Optional<Pa
                 .filter(ServiceFile::isSecret)
                 .map(file ->
                         nameInput(file) + ": !unsafe " + quote(file.content().reveal()) + "\n")
-                .collect(Collectors.joining());
+                // An empty file would be refused.
+                .collect(Collectors.joining("", "---\n", ""));
     }
 
     private static String nameInput(ServiceFile file) {

@@ -28,7 +28,7 @@ public final class EvaluationGuard {
     /** Replaces the limit on the CPU time, for tests. */
     public static final ScopedValue<Duration> CPU_LIMIT = ScopedValue.newInstance();
 
-    private static final Duration DEFAULT_CPU_LIMIT = Duration.ofSeconds(10);
+    private static final Duration DEFAULT_CPU_LIMIT = Duration.ofSeconds(3);
     private static final long MEMORY_LIMIT = 256L << 20;
     /** Java matches a repeated group by recursion. The system supplies only those pages of a stack that are used. */
     private static final long STACK_SIZE = 128L << 20;
@@ -42,7 +42,7 @@ public final class EvaluationGuard {
     public static final class LimitExceededException extends IllegalArgumentException {
         private static final long serialVersionUID = 1L;
 
-        /** Creates an exception whose reason continues a sentence, such as "needs more than 10 s of CPU time". */
+        /** Creates an exception whose reason continues a sentence, such as "needs more than 3 s of CPU time". */
         public LimitExceededException(String reason) {
             super(reason);
         }
@@ -105,6 +105,19 @@ public final class EvaluationGuard {
         }
     }
 
+    /** Runs work that is slow by design and always ends, such as hashing a password. Its CPU time does not count. */
+    public static <T> T runWithoutCpuLimit(Supplier<T> work) {
+        if (!(Thread.currentThread() instanceof Worker worker)) {
+            return work.get();
+        }
+        worker.meter.isPaused = true;
+        try {
+            return work.get();
+        } finally {
+            worker.meter.isPaused = false;
+        }
+    }
+
     /** Throws a {@link LimitExceededException} if a value of the given size is too large. */
     public static void checkSize(long size) {
         checkpoint();
@@ -150,7 +163,9 @@ public final class EvaluationGuard {
         private final CountDownLatch end = new CountDownLatch(1);
         private volatile long threadId;
         private volatile boolean stopped;
-        private long startCpuNanos = -1;
+        private volatile boolean isPaused;
+        private long lastCpuNanos = -1;
+        private long usedCpuNanos;
 
         <T> T measure(Supplier<T> evaluation) {
             var worker = (Worker) Thread.currentThread();
@@ -202,8 +217,9 @@ public final class EvaluationGuard {
                 return Optional.empty();
             }
             long cpuNanos = ManagementFactory.getThreadMXBean().getThreadCpuTime(threadId);
-            startCpuNanos = startCpuNanos < 0 ? cpuNanos : startCpuNanos;
-            return cpuNanos - startCpuNanos > cpuLimit.toNanos()
+            usedCpuNanos += lastCpuNanos < 0 || isPaused ? 0 : cpuNanos - lastCpuNanos;
+            lastCpuNanos = cpuNanos;
+            return usedCpuNanos > cpuLimit.toNanos()
                     ? Optional.of("needs more than " + cpuLimit.toSeconds() + " s of CPU time")
                     : Optional.empty();
         }

@@ -4,6 +4,7 @@ import static dev.runbook.engine.jinja.JinjaException.invalid;
 import static dev.runbook.engine.jinja.JinjaException.unsupported;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.runbook.api.model.EvaluationGuard;
 import java.util.List;
 import java.util.Map;
 import org.apache.commons.codec.digest.Crypt;
@@ -49,7 +50,7 @@ final class PasswordHash {
             throw invalid("a password must have at most " + MAX_PASSWORD_LENGTH + " characters, and no null character");
         }
         var prefix = (isSha512 ? "$6$" : "$5$") + (rounds == IMPLICIT_ROUNDS ? "" : "rounds=" + rounds + "$");
-        return Crypt.crypt(text.getBytes(UTF_8), prefix + saltText);
+        return EvaluationGuard.runWithoutCpuLimit(() -> Crypt.crypt(text.getBytes(UTF_8), prefix + saltText));
     }
 
     private static String drawSalt() {

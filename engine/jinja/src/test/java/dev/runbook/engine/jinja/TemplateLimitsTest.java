@@ -54,6 +54,16 @@ class TemplateLimitsTest {
     }
 
     @Test
+    void doesNotCountTimeOfPasswordHashes() {
+        var text = "{% for i in range(3) %}{{ 'x' | password_hash('sha512', 'salt') | length }} {% endfor %}";
+        assertThat(render(text.replace("'salt'", "'salt', rounds=1000"))).isEqualTo("106 106 106 ");
+
+        assertThat(ScopedValue.where(EvaluationGuard.CPU_LIMIT, Duration.ofMillis(100))
+                        .call(() -> render(text)))
+                .isEqualTo("108 108 108 ");
+    }
+
+    @Test
     void rejectsConditionWithTooManyBranches() {
         var text = "first line\n{% if 1 %}" + "{% elif 0 %}".repeat(501) + "{% endif %}";
 

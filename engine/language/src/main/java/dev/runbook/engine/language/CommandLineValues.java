@@ -125,6 +125,12 @@ final class CommandLineValues {
 
     private void readMapping(String file, String content) {
         files.add(file);
+        // A failed export leaves such a file, and the run would then use the defaults.
+        if (content.isBlank()) {
+            problems.accept(Problem.onCommandLine(
+                    "invalid-extra-vars", file + " is empty", "write the values into the file, or omit -e @" + file));
+            return;
+        }
         var document = YamlDocument.parse(file, content, YamlDialect.INVENTORY);
         document.problems().forEach(problems);
         document.root().ifPresent(root -> {

@@ -14,6 +14,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -70,6 +71,12 @@ public final class TextFile {
     /** Like {@link #readSource}, for UTF-8 that becomes the content of a host's file. As in Ansible, a byte order mark stays. */
     public static Optional<String> readContent(Path path, String name, Consumer<Problem> problems) {
         return readSource(path, name, problems, in -> new InputStreamReader(in, StandardCharsets.UTF_8.newDecoder()));
+    }
+
+    /** Returns the lines of one of OpenSSH's files. OpenSSH reads bytes, so a comment may have any encoding. */
+    public static List<String> readOpenSshLines(Path path) throws IOException {
+        var text = new String(Files.readAllBytes(path), StandardCharsets.UTF_8);
+        return text.replaceFirst("^\uFEFF", "").lines().toList();
     }
 
     private static final class TooLargeException extends IOException {}

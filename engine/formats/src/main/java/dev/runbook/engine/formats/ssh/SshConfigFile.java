@@ -116,11 +116,13 @@ public final class SshConfigFile {
         }
         List<String> lines;
         try {
-            lines = TextFile.read(file, file.toString(), problem -> new IOException(problem.summary()))
-                    .lines()
-                    .toList();
+            lines = TextFile.readOpenSshLines(file);
         } catch (IOException e) {
-            problems.add(String.valueOf(e.getMessage()));
+            problems.add(TextFile.describe(e, file, file.toString()).summary());
+            return;
+        }
+        if (lines.stream().anyMatch(line -> line.contains("\0"))) {
+            problems.add(file + " is not valid UTF-8 text");
             return;
         }
         var state = enclosing;

@@ -54,7 +54,10 @@ public final class SourceText {
             var known = masked;
             if (known == null) {
                 known = SecretMasker.replaceSecrets(
-                        text.replace('\u00a0', ' '),
+                        // The masker would miss a name that such a character separates from its colon.
+                        InvisibleCharacters.PATTERN
+                                .matcher(text)
+                                .replaceAll(found -> " ".repeat(found.end() - found.start())),
                         value -> DECLARATION.matcher(value).matches() ? value : "*".repeat(value.length()));
                 masked = known;
             }

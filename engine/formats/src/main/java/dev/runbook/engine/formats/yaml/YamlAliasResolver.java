@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  */
 final class YamlAliasResolver {
 
-    private static final int MAXIMUM_VALUES = 500_000;
+    static final int MAXIMUM_VALUES = 500_000;
 
     private record AnchoredValue(Optional<YamlValue> value, int values) {}
 
@@ -29,10 +29,6 @@ final class YamlAliasResolver {
 
     int valueCount() {
         return valueCount;
-    }
-
-    void countValue(SourcePosition position) {
-        countValues(1, position);
     }
 
     void beginAnchor(String anchor) {
@@ -63,7 +59,7 @@ final class YamlAliasResolver {
         return anchored.value();
     }
 
-    private void countValues(int values, SourcePosition position) {
+    void countValues(int values, SourcePosition position) {
         valueCount += values;
         if (valueCount > MAXIMUM_VALUES) {
             throw new YamlAbortException(Problem.at(

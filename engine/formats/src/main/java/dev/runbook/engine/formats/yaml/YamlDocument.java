@@ -55,9 +55,13 @@ public record YamlDocument(Optional<YamlValue> root, List<Problem> problems) {
                 .build();
         var problems = new ArrayList<Problem>();
         try {
-            var events = new Parse(settings)
-                    .parseString(replaceJsonIndentation(text))
-                    .iterator();
+            var yaml = replaceJsonIndentation(text);
+            // A value needs a character and a separator.
+            if (text.length() / 2 >= YamlAliasResolver.MAXIMUM_VALUES) {
+                new YamlTreeBuilder(source, dialect, _ -> {})
+                        .checkValueCount(new Parse(settings).parseString(yaml).iterator());
+            }
+            var events = new Parse(settings).parseString(yaml).iterator();
             var root = new YamlTreeBuilder(source, dialect, problems::add).buildDocument(events);
             return new YamlDocument(root, problems);
         } catch (MarkedYamlEngineException syntax) {

@@ -19,6 +19,9 @@ public final class YamlScalarTypeResolver {
             + "|[-+]?\\d[\\d_]*(:[0-5]?\\d)++\\.[\\d_]*|[-+]?\\.(inf|Inf|INF)|\\.(nan|NaN|NAN)");
     private static final Pattern DATE_OR_INDICATOR = Pattern.compile("<<|=|\\d{4}-\\d\\d-\\d\\d|\\d{4}-\\d\\d?-\\d\\d?"
             + "([Tt]|[ \t]+)\\d\\d?:\\d\\d:\\d\\d(\\.\\d*)?([ \t]*(Z|[-+]\\d\\d?(:\\d\\d)?))?");
+    /** The usual number, which needs none of the slow conversions. */
+    private static final Pattern SHORT_DECIMAL = Pattern.compile("0|-?[1-9]\\d{0,17}");
+
     private static final int SEXAGESIMAL = 60;
 
     private YamlScalarTypeResolver() {}
@@ -52,6 +55,9 @@ public final class YamlScalarTypeResolver {
     }
 
     static OptionalLong parseLong(String text) {
+        if (SHORT_DECIMAL.matcher(text).matches()) {
+            return OptionalLong.of(Long.parseLong(text));
+        }
         var digits = text.replaceAll("[-+_]", "");
         int radix = digits.startsWith("0x") ? 16 : digits.startsWith("0b") ? 2 : digits.matches("0[0-7]+") ? 8 : 10;
         try {

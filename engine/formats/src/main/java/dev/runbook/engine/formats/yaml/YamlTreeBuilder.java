@@ -21,6 +21,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.snakeyaml.engine.v2.events.AliasEvent;
 import org.snakeyaml.engine.v2.events.CollectionEndEvent;
+import org.snakeyaml.engine.v2.events.CollectionStartEvent;
 import org.snakeyaml.engine.v2.events.Event;
 import org.snakeyaml.engine.v2.events.MappingStartEvent;
 import org.snakeyaml.engine.v2.events.NodeEvent;
@@ -56,6 +57,19 @@ final class YamlTreeBuilder {
         aliases = new YamlAliasResolver(problems);
     }
 
+    /** Refuses too many values in a fraction of the time that building them would take. */
+    void checkValueCount(Iterator<Event> events) {
+        int count = 0;
+        // The parser slows down with the depth, which buildDocument reports.
+        for (int depth = 0; depth <= MAXIMUM_DEPTH && events.hasNext(); ) {
+            var event = events.next();
+            depth += event instanceof CollectionStartEvent ? 1 : event instanceof CollectionEndEvent ? -1 : 0;
+            if (event instanceof NodeEvent && ++count > YamlAliasResolver.MAXIMUM_VALUES) {
+                aliases.countValues(count, getPosition(event));
+            }
+        }
+    }
+
     Optional<YamlValue> buildDocument(Iterator<Event> events) {
         Optional<YamlValue> root = Optional.empty();
         while (events.hasNext()) {
@@ -80,7 +94,7 @@ final class YamlTreeBuilder {
     }
 
     private YamlValue buildValue(Event event, Iterator<Event> events, int depth) {
-        aliases.countValue(getPosition(event));
+        aliases.countValues(1, getPosition(event));
         if (event instanceof AliasEvent alias) {
             return aliases.resolve(alias.getAlias().getValue(), getPosition(event))
                     .orElseGet(() -> createNullScalar(getPosition(event)));

@@ -3,10 +3,12 @@ package dev.runbook.engine.formats.ssh;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -47,5 +49,17 @@ class SshIncludeTest {
 
         assertThat(String.join(" ", settings.getOrDefault("identityfile", List.of())))
                 .isEqualTo(expected);
+    }
+
+    @Test
+    void readsFileWhoseCommentIsNotUtf8() throws IOException {
+        var text = "# M\u00fcller\nHost cp1\n  HostName 192.0.2.1\n";
+        var file = Files.writeString(directory.resolve("config"), text, StandardCharsets.ISO_8859_1);
+
+        assertThat(SshConfigFile.readUserAndSystemConfigs(Optional.of(file), directory, "cp1")
+                        .values())
+                .singleElement()
+                .satisfies(config -> assertThat(config.problems()).isEmpty())
+                .satisfies(config -> assertThat(config.settings()).containsEntry("hostname", List.of("192.0.2.1")));
     }
 }

@@ -125,6 +125,25 @@ class YamlDocumentTest {
     }
 
     @Test
+    void masksPasswordInLineWithInvisibleCharacter() {
+        var document = YamlDocument.parse("f", "ansible_password\u202f: tiger-lily", YamlDialect.INVENTORY);
+        var location = (Problem.ProblemLocation.FileLocation)
+                document.problems().getFirst().where();
+        assertThat(location.position().lineText()).isEqualTo("ansible_password : **********");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'1,', 500000 keys and values", "'[[', 64 levels"})
+    void namesLimitThatLargeDocumentExceeds(String item, String limit) {
+        var document = YamlDocument.parse("f", "[" + item.repeat(500_000) + "]", YamlDialect.INVENTORY);
+        assertThat(document.problems())
+                .map(Problem::summary)
+                .singleElement()
+                .asString()
+                .contains(limit);
+    }
+
+    @Test
     void keepsNoBreakSpaceWithinText() {
         assertThat(parseToString("a: 5\u00a0km\nb: '\u00a0'", YamlDialect.INVENTORY))
                 .isEqualTo("{a=5\u00a0km, b=\u00a0}");

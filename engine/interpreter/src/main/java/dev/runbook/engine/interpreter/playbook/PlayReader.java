@@ -219,7 +219,11 @@ public record PlayReader(PlaybookFiles files, Stages stages, Play play, StaticEv
 
         var directory = files.locateRole(name, parent.findRole(), play);
         if (parent.roles().size() > MAX_DEPTH / 2) {
-            throw Refusals.create("include-cycle", "the role " + name + " depends on itself", "remove the cycle");
+            throw Refusals.create(
+                    "include-cycle",
+                    "the role " + name + " depends on itself, or exceeds the limit of " + MAX_DEPTH / 2
+                            + " nested roles",
+                    "remove the cycle");
         }
         Function<String, List<Path>> parts = part -> {
             var found = files.listRoleFiles(directory.resolve(part), from.getOrDefault(part, "main"));

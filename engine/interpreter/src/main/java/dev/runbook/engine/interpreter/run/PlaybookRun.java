@@ -186,7 +186,11 @@ public final class PlaybookRun {
 
     private void runPlaybook(Path file, List<Mapping> imported) {
         if (imported.size() > MAX_IMPORT_DEPTH) {
-            throw Refusals.create("include-cycle", "the playbooks import each other in a cycle", "remove the cycle");
+            throw Refusals.create(
+                    "include-cycle",
+                    "the playbooks import each other in a cycle, or exceed the limit of " + MAX_IMPORT_DEPTH
+                            + " nested imports",
+                    "remove the cycle");
         }
         var directory = file.resolveSibling("");
         for (var item : Task.listItems(Optional.of(files.read(file)))) {

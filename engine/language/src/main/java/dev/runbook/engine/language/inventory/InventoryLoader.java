@@ -179,7 +179,14 @@ public final class InventoryLoader {
             return;
         }
         TextFile.readSource(path, name, problems).ifPresent(content -> {
-            if (name.endsWith(".toml")) {
+            // It is no error, because a playbook for localhost needs no hosts.
+            if (content.isBlank() && !fromDirectory && Files.isRegularFile(path)) {
+                problems.accept(Problem.onCommandLine(
+                                "inventory-structure",
+                                "the inventory " + name + " is empty",
+                                "add the hosts to the file. If the run needs none, write a comment into it")
+                        .asWarning());
+            } else if (name.endsWith(".toml")) {
                 dynamic.readThroughAnsible(name, "inventory-toml", /* needsVariableFiles= */ false);
             } else if (name.endsWith(".ini")) {
                 new IniInventoryParser(draft, new SourceText(name, content), problems).read();

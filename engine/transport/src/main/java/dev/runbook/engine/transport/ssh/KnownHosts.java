@@ -2,6 +2,7 @@ package dev.runbook.engine.transport.ssh;
 
 import dev.runbook.api.model.Sha256;
 import dev.runbook.engine.formats.io.OwnerOnly;
+import dev.runbook.engine.formats.io.TextFile;
 import dev.runbook.engine.formats.ssh.SshPatternList;
 import dev.runbook.engine.transport.UnknownHostKeyException.HostKey;
 import java.io.IOException;
@@ -67,7 +68,7 @@ final class KnownHosts {
     private static List<String> readLines(Path file) throws IOException {
         FILE_ACCESS.lock();
         try {
-            return Files.readAllLines(file, StandardCharsets.ISO_8859_1);
+            return TextFile.readOpenSshLines(file);
         } finally {
             FILE_ACCESS.unlock();
         }

@@ -1,6 +1,5 @@
 package dev.runbook.engine.transport.ssh;
 
-import dev.runbook.engine.crypto.BackupCryptoException;
 import dev.runbook.engine.formats.io.TextFile;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -85,9 +84,8 @@ final class SshKeys {
      */
     static Optional<byte[]> readPublicKey(Path file) {
         try {
-            var fields = TextFile.read(file, file.toString(), BackupCryptoException::ofKeyFile)
-                    .strip()
-                    .split("\\s+", 3);
+            var fields =
+                    String.join("\n", TextFile.readOpenSshLines(file)).strip().split("\\s+", 3);
             return fields.length > 1 ? Optional.of(Base64.getDecoder().decode(fields[1])) : Optional.empty();
         } catch (IOException | IllegalArgumentException e) {
             return Optional.empty();

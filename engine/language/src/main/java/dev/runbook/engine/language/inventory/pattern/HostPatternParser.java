@@ -31,6 +31,13 @@ public record HostPatternParser(Consumer<Problem> problems) {
     }
 
     public Optional<HostPattern> parseArgument(String text) {
+        if (text.matches("(.*[,:])?\\s*@.*")) {
+            problems.accept(Problem.onCommandLine(
+                    "host-pattern",
+                    "the host pattern \"" + text + "\" names a file with @, which is not supported",
+                    "replace @FILE with the lines of the file, as in \"$(paste -s -d , FILE)\""));
+            return Optional.empty();
+        }
         return parse(
                 text,
                 (offset, length) ->

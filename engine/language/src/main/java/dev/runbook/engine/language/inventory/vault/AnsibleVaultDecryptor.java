@@ -1,5 +1,6 @@
 package dev.runbook.engine.language.inventory.vault;
 
+import dev.runbook.api.model.EvaluationGuard;
 import dev.runbook.api.model.SensitiveString;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -56,17 +57,13 @@ public final class AnsibleVaultDecryptor {
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("AES, HMAC or PBKDF2 is not available in this Java runtime", e);
+            throw new IllegalStateException("AES or HMAC is not available in this Java runtime", e);
         }
     }
 
     private static Optional<String> decrypt(SensitiveString password, byte[] salt, byte[] expected, byte[] encrypted)
             throws GeneralSecurityException {
-        var keySpec =
-                new PBEKeySpec(password.reveal().toCharArray(), salt, ROUNDS, 8 * (2 * KEY_BYTES + COUNTER_BYTES));
-        var keys = SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
-                .generateSecret(keySpec)
-                .getEncoded();
+        var keys = EvaluationGuard.runWithoutCpuLimit(() -> deriveKeys(password, salt));
         var mac = Mac.getInstance("HmacSHA256");
         mac.init(new SecretKeySpec(keys, KEY_BYTES, KEY_BYTES, "HmacSHA256"));
         if (!MessageDigest.isEqual(mac.doFinal(encrypted), expected)) {
@@ -80,5 +77,16 @@ public final class AnsibleVaultDecryptor {
         var padded = cipher.doFinal(encrypted);
         // Remove the PKCS #7 padding, whose length is stored in the last byte.
         return Optional.of(new String(padded, 0, padded.length - padded[padded.length - 1], StandardCharsets.UTF_8));
+    }
+
+    private static byte[] deriveKeys(SensitiveString password, byte[] salt) {
+        var spec = new PBEKeySpec(password.reveal().toCharArray(), salt, ROUNDS, 8 * (2 * KEY_BYTES + COUNTER_BYTES));
+        try {
+            return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
+                    .generateSecret(spec)
+                    .getEncoded();
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("PBKDF2 is not available in this Java runtime", e);
+        }
     }
 }

@@ -58,7 +58,7 @@ public final class PemKey {
     /** Returns all blocks of a PEM file, ignoring the text around them. */
     private static List<PemObject> readBlocks(byte[] pem) throws IOException {
         List<PemObject> blocks = new ArrayList<>();
-        // PemReader recognizes a block only at the start of a line, so remove indentation .
+        // PemReader recognizes a block only at the start of a line, so remove indentation.
         String text = new String(pem, StandardCharsets.UTF_8).replaceAll("(?m)^[ \\t]+", "");
         try (var reader = new PemReader(new StringReader(text))) {
             for (PemObject block = reader.readPemObject(); block != null; block = reader.readPemObject()) {

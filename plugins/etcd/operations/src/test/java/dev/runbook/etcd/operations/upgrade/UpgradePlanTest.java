@@ -8,11 +8,14 @@ import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.WaitForProbeAction;
+import dev.runbook.api.facts.AnsweredQuery;
+import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.Problem;
 import dev.runbook.engine.runtime.facts.FileFacts;
 import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.engine.runtime.plan.Planner;
+import dev.runbook.etcd.cluster.containers.ContainerdImagesQuery;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.FactEdits;
 import dev.runbook.etcd.cluster.facts.HostFacts;
@@ -142,6 +145,21 @@ class UpgradePlanTest {
                     .map(Problem::code)
                     .isEqualTo(Stream.ofNullable(code).toList());
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3.5.16, no-crictl", "3.5.30,"})
+    void needsCrictlOnlyForMissingImage(String present, String code) throws IOException {
+        var facts = editHost(staticPodCluster("3.5.16"), "cp2", FactEdits.withoutTool("crictl"));
+        var images = new HostQueryResult.NameList(List.of("registry.k8s.io/etcd:" + present + "-0"));
+        var plans = new SamplePlans(directory, facts)
+                .withFacts(facts.toFacts()
+                        .withQueries(List.of(new AnsweredQuery("cp2", new ContainerdImagesQuery(), images))));
+
+        assertThat(errors(plans.planBundled("upgrade-etcd.yml", "version=3.5.30")))
+                .allSatisfy(problem -> assertThat(problem.summary()).contains("lacks registry.k8s.io/etcd:3.5.30-0"))
+                .map(Problem::code)
+                .isEqualTo(Stream.ofNullable(code).toList());
     }
 
     @Test

@@ -1,0 +1,3 @@
+hosts: all
+steps:
+  - say: {text: x}
