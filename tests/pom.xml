@@ -13,8 +13,8 @@
   <description>Tests that start the command line as a process, or that need a fleet or the packages.</description>
 
   <properties>
-    <!-- A class on a cluster under systemd uses about 0.4 cores, because it waits for elections and timeouts. -->
-    <test.classesPerCore>2.5</test.classesPerCore>
+    <!-- A class on a cluster waits part of the time. More classes would keep more idle clusters running, and those also use CPU time. -->
+    <test.classesPerCore>1.5</test.classesPerCore>
     <test.classOrderer>dev.runbook.cli.testing.LongestFirstOrderer</test.classOrderer>
     <!-- Commands run in this JVM, so it has the options of the launcher, but more memory for concurrent commands.
          The limits on inlining save time in the optimizing compiler. -->
