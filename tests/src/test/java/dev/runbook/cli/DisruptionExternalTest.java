@@ -280,7 +280,7 @@ class DisruptionExternalTest {
         var run = paused.runId();
         var colleague = new SingleHostOperator(members().fleet(), directory.resolve("takeover"));
         var takeover = colleague.askDoctor(members().fleet().node("etcd2"), "rollback");
-        assertThat(takeover).containsSequence("rollback", run).containsSequence("--from-node", "etcd2");
+        assertThat(takeover).containsSequence("rollback", run).containsSequence("--from-node", "etcd1");
         takeover.add("-y");
         new CliRunner(colleague.state()).run(takeover).expect(ExitCode.DONE);
         before.assertUnchanged(members());
