@@ -49,4 +49,33 @@ class FactRenewalTest extends LocalShellsTestBase {
         assertThat(result.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
         assertThat(messages).contains("a: early False north", "b: early True north", "b: later True");
     }
+
+    @Test
+    void lacksFactsBeforeBatchAndAfterClearing() throws Exception {
+        var result = apply("""
+                - hosts: a,b
+                  serial: 1
+                  environment: {EXTRA: "{{ hostvars[inventory_hostname].ansible_env.PATH }}"}
+                  tasks:
+                    - debug: {msg: "early {{ hostvars.b.ansible_system | default('none') }} {{ ansible_env.PATH is string }}"}
+                    - set_fact: {kept: 1, cacheable: true}
+                    - meta: clear_facts
+                    - debug: {msg: "cleared {{ ansible_system is defined }} {{ ansible_facts.kept is defined }} {{ kept }}"}
+                    - setup:
+                    - debug: {msg: "again {{ ansible_system }}"}
+                """);
+
+        assertThat(result.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
+        assertThat(messages)
+                .contains("a: early none True", "b: early Linux True", "a: cleared False False 1", "b: again Linux");
+    }
+
+    @Test
+    void hasFactsOfLaterBatchIfAnsibleCachesThem() throws Exception {
+        Files.writeString(directory.resolve("ansible.cfg"), "[defaults]\nfact_caching = jsonfile");
+
+        apply("- {hosts: 'a,b', serial: 1, tasks: [debug: {msg: '{{ hostvars.b.ansible_system }}'}]}");
+
+        assertThat(messages).contains("a: Linux");
+    }
 }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.engine.controller.testing.LocalShellsTestBase;
 import dev.runbook.engine.runtime.execute.RunOutcome;
+import java.nio.file.Files;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the results of tasks that have really run. */
@@ -40,5 +42,49 @@ class ResultFieldsTest extends LocalShellsTestBase {
         assertThat(result.outcome()).isNotInstanceOf(RunOutcome.SuccessOutcome.class);
         assertThat(result.outcome().toString()).contains("Ansible has other words");
         assertThat(messages).doesNotContain("a: continued");
+    }
+
+    @Test
+    void returnsRawOutputAsTerminalOfSshDoes() throws Exception {
+        Files.writeString(directory.resolve("inventory.yml"), "all: {hosts: {a: {ansible_host: 192.0.2.1}}}");
+        Files.writeString(directory.resolve("tool.sh"), "#!/bin/sh\necho \"$1\"; echo err >&2; exit 3\n");
+
+        var result = apply("""
+                - hosts: a
+                  gather_facts: false
+                  tasks:
+                    - {script: "tool.sh 'a  b'", register: ran, failed_when: ran.rc != 3}
+                    - {raw: 'grep -a -c "mar[k]er" /proc/$PPID/cmdline # marker', register: found, failed_when: false}
+                    - debug: {msg: "{{ [ran.stdout, ran.stdout_lines, ran.stderr, found.stdout] | to_json }}"}
+                """);
+
+        assertThat(result.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
+        assertThat(messages).contains("a: [\"a  b\\r\\nerr\\r\\n\", [\"a  b\", \"err\"], \"\", \"0\\r\\n\"]");
+    }
+
+    @Test
+    @Tag("root")
+    void givesProxyToPackageManagerInPlanAndRun() throws Exception {
+        var apt = Files.createDirectory(directory.resolve("bin")).resolve("apt-get");
+        var log = directory.resolve("calls");
+        Files.writeString(
+                apt, "#!/bin/sh\nfor last; do :; done; echo \"$last $http_proxy [$no_proxy]\" >>" + log + "\n");
+        Files.setAttribute(apt, "unix:mode", 0755);
+        shellWrapper = "PATH=" + apt.getParent() + ":$PATH; export PATH; unset http_proxy no_proxy; ";
+
+        var result = apply("""
+                - hosts: a
+                  gather_facts: false
+                  environment: {http_proxy: "http://proxy.invalid:3128", no_proxy: "a, *.b"}
+                  tasks:
+                    - apt: {update_cache: true}
+                    - apt: {name: no-such-package}
+                """);
+
+        assertThat(result.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
+        assertThat(Files.readAllLines(log))
+                .containsOnly(
+                        "update http://proxy.invalid:3128 [a, *.b]",
+                        "no-such-package http://proxy.invalid:3128 [a, *.b]");
     }
 }

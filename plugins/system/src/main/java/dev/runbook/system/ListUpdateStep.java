@@ -14,10 +14,12 @@ import java.util.Map;
  * Adds Ansible's {@code update_cache} to a step. The update needs no undo, because it changes no installed package.
  *
  * @param maxAge the age up to which the lists stay as they are
+ * @param environment the variables for the package manager, each as one line {@code NAME=VALUE} without a secret
  * @param <P> the parameters of the step
  */
 public record ListUpdateStep<P extends Record>(
-        StepType<P> type, PackageStep.Manager use, Duration maxAge, Timing timing) implements StepType.Decorator<P> {
+        StepType<P> type, PackageStep.Manager use, Duration maxAge, Timing timing, List<String> environment)
+        implements StepType.Decorator<P> {
     /** When the lists are updated. */
     public enum Timing {
         /** Before the other actions, which decide whether the step counts as a change. */
@@ -31,7 +33,8 @@ public record ListUpdateStep<P extends Record>(
     private SystemChange toChange() {
         var options =
                 Map.of("use", SystemChange.toWord(use), "name", "", "max_list_age", Long.toString(maxAge.toSeconds()));
-        return new SystemChange(SystemChange.Kind.LISTS, "update the package lists", options);
+        return new SystemChange(SystemChange.Kind.LISTS, "update the package lists", options)
+                .withEnvironment(environment);
     }
 
     @Override

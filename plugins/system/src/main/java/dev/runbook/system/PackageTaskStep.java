@@ -6,6 +6,7 @@ import dev.runbook.api.module.ModuleReference;
 import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepPlan;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /** The step of Ansible's package modules. Unlike the typed step, it restarts the services that an upgraded package restarts. */
@@ -17,8 +18,10 @@ public final class PackageTaskStep extends SystemChangeStep<PackageTaskStep.Para
      * The parameters of a task.
      *
      * @param maxListAge the age above which this task or an earlier task updates the lists. The plan then uses a temporary copy.
+     * @param environment the variables for the package manager, each as one line {@code NAME=VALUE} without a secret
      */
-    public record Parameters(PackageStep.Parameters packages, Optional<Duration> maxListAge) {}
+    public record Parameters(
+            PackageStep.Parameters packages, Optional<Duration> maxListAge, List<String> environment) {}
 
     public PackageTaskStep() {
         super(PACKAGES.name(), Parameters.class, "Runs a task of a package module.");
@@ -40,6 +43,7 @@ public final class PackageTaskStep extends SystemChangeStep<PackageTaskStep.Para
     SystemChange toChange(Parameters parameters, String host, Facts facts) {
         return PACKAGES.toChange(parameters.packages(), host, facts)
                 .withFlag("task", true)
+                .withEnvironment(parameters.environment())
                 .withFlag("restart_services", parameters.packages().startServices())
                 .withOptional("max_list_age", parameters.maxListAge().map(Duration::toSeconds));
     }

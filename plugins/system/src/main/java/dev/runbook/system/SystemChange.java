@@ -90,6 +90,11 @@ record SystemChange(Kind kind, String description, Map<String, String> options) 
         return isSet ? with(name, "yes") : this;
     }
 
+    /** Adds variables for the package manager, each as one line {@code NAME=VALUE}. */
+    SystemChange withEnvironment(List<String> assignments) {
+        return assignments.isEmpty() ? this : with("environment", String.join("\n", assignments));
+    }
+
     String getOption(String name) {
         return options.getOrDefault(name, "");
     }

@@ -10,6 +10,13 @@ system_manager() { # operation argument...
     "system_${system_opt_use}_$operation" "$@"
 }
 
+# Exports the variables of a task, such as a proxy. Each line of the option is one assignment.
+system_export_environment() {
+    local item IFS='
+'
+    for item in ${system_opt_environment-}; do export "${item?}"; done
+}
+
 system_choose_manager() {
     local item
     if [ "$system_opt_use" = auto ]; then
@@ -23,6 +30,7 @@ system_choose_manager() {
     case $system_opt_use/$system_opt_name in
         dnf/*'>='*) rb_refuse "NAME>=VERSION works only with apt. Write NAME=VERSION, or use \`state: latest\`" ;;
     esac
+    system_export_environment
     # With SYSTEMD_OFFLINE, the scripts of a package can enable units, but cannot start, stop or restart them. Unlike
     # policy-rc.d, a variable also covers direct calls of systemctl, and cannot be left behind by a crash.
     export SYSTEMD_OFFLINE=1 NEEDRESTART_SUSPEND=1 DEBIAN_FRONTEND=noninteractive UCF_FORCE_CONFFOLD=1 APT_LISTCHANGES_FRONTEND=none

@@ -69,12 +69,6 @@ record Program(CommandArguments arguments, ModuleContext context) {
     /** The value of {@link #UNDO} that runs the command again after the rollback has restored the files. */
     private static final String REPEAT = "repeat";
 
-    /** Ends both outputs of a command with a dot, because a result is recorded without its trailing line breaks. */
-    private static final List<String> MARK_ENDS =
-            List.of("sh", "-c", "(exec \"$@\"); status=$?; printf .; printf . >&2; exit $status", "sh");
-
-    private static final List<String> MERGE_OUTPUTS = List.of("sh", "-c", "exec \"$@\" 2>&1", "sh");
-
     private static final Pattern VARIABLE = Pattern.compile("\\$(\\w+)|\\$\\{(\\w+)}|^~(?=/|$)|[^$]+|\\$");
 
     private static final Pattern EXPANDABLE_WORD = Pattern.compile("(?s)~(/.*)?|.*\\$\\{?[A-Za-z_].*");
@@ -165,7 +159,9 @@ record Program(CommandArguments arguments, ModuleContext context) {
                                     context.keywords().async().orElseThrow().toSeconds())),
                     argv);
         } else if (keepsEmptyEnds()) {
-            argv = prepend(MARK_ENDS, hasTerminal() ? prepend(MERGE_OUTPUTS, argv) : argv);
+            argv = prepend(
+                    CommandWrappers.MARK_ENDS,
+                    List.of(CommandText.formatCommandLine(argv) + (hasTerminal() ? " 2>&1" : "")));
         }
         return arguments.input().isPresent()
                 ? prepend(

@@ -34,6 +34,9 @@ public final class WaitForModule extends AbstractModule<WaitForModule.Wait> {
     /** The output of wait.sh. A dot follows the matched text, which may end with a line break. */
     private static final Pattern OUTPUT = Pattern.compile("(?s)waited (\\d{1,9}) s(?:\n(.*)\\.)?");
 
+    /** The exit status of wait.sh if the host cannot check the condition. */
+    private static final int CANNOT_CHECK = 2;
+
     private static final Pattern GROUP_NAME = Pattern.compile("\\(\\?P<(\\w+)>");
 
     private static final Pattern LOOKAROUND = Pattern.compile("\\(\\?<?[=!]");
@@ -110,7 +113,14 @@ public final class WaitForModule extends AbstractModule<WaitForModule.Wait> {
                 new CommandSideEffect.NoSideEffect(),
                 Optional.of("wait for " + subject),
                 Optional.of(CommandOptions.of(environment, List.of(0))));
-        return new ModuleCall.Command(action, ModuleCall.Purpose.WAIT, output -> wait.describe(output, groups))
+        return new ModuleCall.Command(action, ModuleCall.Purpose.WAIT, output -> {
+                    if (output.code() == CANNOT_CHECK && context.handlesFailure()) {
+                        throw context.unsupported(
+                                "this wait on a host that lacks bash or ss, or whose grep rejects `search_regex`,",
+                                "install the program in an earlier task, or correct the expression");
+                    }
+                    return wait.describe(output, groups);
+                })
                 .returningOnly("elapsed", "state", "port", "path", "search_regex", "match_groups", "match_groupdict");
     }
 

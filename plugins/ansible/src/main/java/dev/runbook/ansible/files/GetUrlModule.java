@@ -42,7 +42,8 @@ public final class GetUrlModule extends AbstractModule<FileArguments<GetUrlStep.
             }
         };
         return arguments.toStep(
-                STEP, report.with("url", context.givenArguments().getOrDefault("url", "")));
+                STEP,
+                report.downloading("url").with("url", context.givenArguments().getOrDefault("url", "")));
     }
 
     @Override

@@ -45,7 +45,7 @@ public final class UnarchiveModule extends AbstractModule<FileArguments<Unarchiv
     @Override
     public ModuleCall call(FileArguments<UnarchiveStep.Parameters> arguments, ModuleContext context) {
         var destination = arguments.request().path();
-        var report = new Report(context, arguments.request()).with("dest", destination);
+        var report = new Report(context, arguments.request()).downloading("src").with("dest", destination);
         if (context.givenArguments().get("dest") instanceof String path && !path.matches("(?s)[/~$].*")) {
             report.with(
                     "warnings",

@@ -30,6 +30,9 @@ import java.util.function.Supplier;
 /** The module {@code uri}. */
 public final class UriModule extends AbstractModule<UriStep.Parameters> {
 
+    /** A command that cannot be started has the error number as its status. This is ENOENT. */
+    private static final int NO_SUCH_PROGRAM = 2;
+
     public UriModule() {
         super("uri", ModuleTrait.SENDS_REQUEST);
     }
@@ -96,6 +99,9 @@ public final class UriModule extends AbstractModule<UriStep.Parameters> {
         var action = UriStep.createRequest(parameters, timeout, limits);
         boolean returnsContent = Tasks.enables("return_content").test(context);
         return new ModuleCall.Command(action, ModuleCall.Purpose.REQUEST, response -> {
+                    if (response.code() == NO_SUCH_PROGRAM) {
+                        Tasks.requireCurl(context);
+                    }
                     var fields = describeResponse(response);
                     if (!returnsContent) {
                         fields.remove("content");

@@ -1,15 +1,22 @@
 package dev.runbook.ansible.packages;
 
+import dev.runbook.ansible.support.ModuleReport;
 import dev.runbook.ansible.support.StepModule;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
+import dev.runbook.api.module.StepReport;
 import dev.runbook.system.AptKeyStep;
 
 /** The module {@code apt_key}. */
 public final class AptKeyModule extends StepModule<AptKeyStep.Parameters> {
     public AptKeyModule() {
         super(new AptKeyStep(), "apt_key");
+    }
+
+    @Override
+    protected StepReport createReport(AptKeyStep.Parameters parameters, ModuleContext context) {
+        return new ModuleReport(context, "").downloading("url", "keyserver");
     }
 
     @Override

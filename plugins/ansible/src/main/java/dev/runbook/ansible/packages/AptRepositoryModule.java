@@ -89,8 +89,12 @@ public final class AptRepositoryModule extends StepModule<LineInFileStep.Paramet
             return step;
         }
         context.arguments().flags().add(PackageModule.LISTS_UPDATED + 0);
-        return step.plannedBy(
-                new ListUpdateStep<>(step.type(), PackageStep.Manager.APT, Duration.ZERO, ListUpdateStep.Timing.LAST));
+        return step.plannedBy(new ListUpdateStep<>(
+                step.type(),
+                PackageStep.Manager.APT,
+                Duration.ZERO,
+                ListUpdateStep.Timing.LAST,
+                PackageEnvironment.listAssignments(context)));
     }
 
     @Override

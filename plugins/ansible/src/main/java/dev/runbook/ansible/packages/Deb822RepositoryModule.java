@@ -1,11 +1,13 @@
 package dev.runbook.ansible.packages;
 
+import dev.runbook.ansible.support.ModuleReport;
 import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.ansible.support.StepModule;
 import dev.runbook.api.module.ModuleArguments;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
+import dev.runbook.api.module.StepReport;
 import dev.runbook.system.AptSourceStep;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +57,11 @@ public final class Deb822RepositoryModule extends StepModule<AptSourceStep.Param
             }
         }
         arguments.ignore("install_python_debian").put("fields", fields);
+    }
+
+    @Override
+    protected StepReport createReport(AptSourceStep.Parameters parameters, ModuleContext context) {
+        return new ModuleReport(context, "").downloading("signed_by");
     }
 
     @Override

@@ -37,7 +37,7 @@ public final class PackageFactsModule extends AbstractModule<PackageFactsModule.
     public ModuleReference reference() {
         return ModuleReference.EMPTY
                 .refusesIf(
-                        Tasks.has("manager", "(?!\\[?(auto|apt|rpm|dnf5?|yum)]?$).*")
+                        Tasks.has("manager", "(?i)(?!\\[?((auto|apt|rpm|dnf5?|yum)(, ?)?)+]?$).*")
                                 .or(Tasks.has("strategy", "all")
                                         .and(context -> Tasks.testHost(
                                                 context,

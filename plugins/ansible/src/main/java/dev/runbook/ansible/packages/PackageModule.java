@@ -43,13 +43,13 @@ public class PackageModule extends StepModule<PackageStep.Parameters> {
                     "a restart counts even under a false condition in the script of an RPM, or of a package that calls systemctl by its path",
                     "the plan lists the running services of the package, and the result names each restart")
             .refusesIf(
-                    PackageModule::hasEnvironment,
+                    PackageEnvironment::omitsRelevantVariable,
                     "environment",
-                    "the package manager does not get these variables",
-                    "remove the variables from this task. Configure a proxy in /etc/apt/apt.conf.d or /etc/dnf/dnf.conf")
+                    "the package manager does not get a proxy with a login or a secret, or a variable that changes its work, such as `APT_CONFIG`, `RUNLEVEL` or `TMPDIR`",
+                    "remove the variable from this task. Configure such a proxy in /etc/apt/apt.conf.d or /etc/dnf/dnf.conf")
             .limits(
                     "stdout stderr",
-                    "the output of the package manager is not recorded, so only `debug` with `var` can name it");
+                    "the output of the package manager is not recorded, so only `debug` can name it, in `var` or in the first expression of `msg`");
 
     private static final PackageTaskStep STEP = new PackageTaskStep();
 
@@ -151,38 +151,21 @@ public class PackageModule extends StepModule<PackageStep.Parameters> {
                 .filter(flag -> flag.startsWith(LISTS_UPDATED))
                 .map(flag -> Duration.ofSeconds(Long.parseLong(flag.substring(LISTS_UPDATED.length()))))
                 .min(Comparator.naturalOrder());
-        var step = ModuleCall.step(STEP, new PackageTaskStep.Parameters(packages, maxAge))
+        var environment = PackageEnvironment.listAssignments(context);
+        var step = ModuleCall.step(STEP, new PackageTaskStep.Parameters(packages, maxAge, environment))
                 .reporting(REPORT);
         // Ansible's dnf never reports the update as a change.
         var timing = packages.isEmpty() && packages.use() != PackageStep.Manager.DNF
                 ? ListUpdateStep.Timing.ALONE
                 : ListUpdateStep.Timing.FIRST;
         return findMaxListAge(context)
-                .map(age -> step.plannedBy(new ListUpdateStep<>(STEP, packages.use(), age, timing)))
+                .map(age -> step.plannedBy(new ListUpdateStep<>(STEP, packages.use(), age, timing, environment)))
                 .orElse(step);
     }
 
     @Override
     public boolean mayLackUndo(Set<String> argumentNames) {
         return !Collections.disjoint(argumentNames, List.of("purge", "upgrade", "autoremove", ModuleSyntax.FREE_FORM));
-    }
-
-    /**
-     * The step sets the variables that keep a package from asking questions by itself. A package manager that has a proxy in
-     * its own settings ignores that of the environment.
-     */
-    private static boolean hasEnvironment(ModuleContext context) {
-        var names = context.keywords().environment().entrySet().stream()
-                .filter(variable -> !variable.getValue().toString().isEmpty())
-                .map(Map.Entry::getKey)
-                .toList();
-        return names.stream()
-                        .anyMatch(name -> name.matches("(?i)(APT|DPKG|DNF|UCF|SSL)_\\w+|RUNLEVEL|ACCEPT_EULA|TMPDIR"))
-                || (names.stream().anyMatch(name -> name.matches("(?i)(?!no_)\\w+_proxy"))
-                        && !Tasks.testHost(
-                                context,
-                                "{ apt-config dump; cat /etc/dnf/dnf.conf; } 2>/dev/null | grep -Ei \"$1\"",
-                                "^(Acquire::https?::)?proxy[ =]"));
     }
 
     @Override

@@ -10,9 +10,14 @@ import dev.runbook.engine.jinja.LazyMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** The module {@code debug}. */
 public final class DebugModule extends AbstractModule<DebugModule.Arguments> {
+    /** Matches a {@code var}, or the first expression of a {@code msg}, that begins with an output of a result. */
+    private static final Pattern OUTPUT =
+            Pattern.compile("(?:[^{]*\\{\\{\\s*)?([A-Za-z_]\\w*\\.std(?:out|err)(?:_lines)?)\\b");
+
     /** The value to print, or empty if the task prints nothing, and whether {@code verbosity} skips the task. */
     public record Arguments(Optional<Object> message, boolean isSkipped) {}
 
@@ -34,26 +39,46 @@ public final class DebugModule extends AbstractModule<DebugModule.Arguments> {
         if (isSkipped || context.keywords().hasNoLog()) {
             return new Arguments(Optional.empty(), isSkipped);
         }
+        try {
+            return new Arguments(Optional.of(evaluateMessage(context)), false);
+        } catch (JinjaException e) {
+            // Playbooks often end by printing the output of a package manager, on which nothing depends.
+            if (e.problem()
+                            .filter(problem -> problem.code().equals("ansible-construct"))
+                            .isPresent()
+                    && !context.keywords().registersResult()
+                    && printsUnrecordedOutput(context)) {
+                return new Arguments(Optional.of(e.reason()), false);
+            }
+            throw e;
+        }
+    }
+
+    private static Object evaluateMessage(ModuleContext context) {
+        var written = context.writtenArguments();
         var variable = written.evaluate("var").orElse(null);
         if (variable == null) {
-            return new Arguments(Optional.of(written.evaluate("msg").orElse("Hello world!")), false);
+            return written.evaluate("msg").orElse("Hello world!");
         }
         // A computed name may come from a host, and must not become an expression.
         if (!written.isLiteral("var") && !variable.toString().matches("\\w+(\\.\\w+|\\[\\d+])*")) {
             throw context.unsupported("a computed expression in `var`", "use `msg`");
         }
+        return context.evaluate("(" + variable + ") | default('VARIABLE IS NOT DEFINED!')", Map.of());
+    }
+
+    private static boolean printsUnrecordedOutput(ModuleContext context) {
+        var written = context.writtenArguments();
+        var source =
+                written.findSource("var").or(() -> written.findSource("msg")).orElse("");
+        var output = OUTPUT.matcher(source);
         try {
-            return new Arguments(
-                    Optional.of(context.evaluate("(" + variable + ") | default('VARIABLE IS NOT DEFINED!')", Map.of())),
-                    false);
-        } catch (JinjaException e) {
-            // Playbooks often end by printing the output of a package manager, on which nothing depends.
-            if (e.kind() == JinjaException.Kind.UNSUPPORTED
-                    && !context.keywords().registersResult()
-                    && variable.toString().matches("\\w+\\.std(out|err)(_lines)?")) {
-                return new Arguments(Optional.of(e.reason()), false);
+            if (output.lookingAt()) {
+                var _ = context.evaluate(output.group(1) + " is defined", Map.of());
             }
-            throw e;
+            return false;
+        } catch (JinjaException e) {
+            return e.kind() == JinjaException.Kind.UNSUPPORTED;
         }
     }
 

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The result of a step, with fields that follow from the arguments and fields that describe the host. Reading from
@@ -22,6 +23,7 @@ public class ModuleReport implements StepReport {
     protected final ModuleContext context;
     protected final Map<String, Object> constants = new TreeMap<>();
     protected final Set<String> observed = new TreeSet<>();
+    private boolean needsCurl;
 
     /** Creates a report that can observe the given fields, which are separated by spaces. */
     public ModuleReport(ModuleContext context, String observable) {
@@ -39,6 +41,13 @@ public class ModuleReport implements StepReport {
     /** Adds a field that follows from the arguments. */
     public final ModuleReport with(String name, Object value) {
         constants.put(name, value);
+        return this;
+    }
+
+    /** Notes that the step downloads with curl if one of the given arguments is a URL. */
+    public final ModuleReport downloading(String... names) {
+        needsCurl =
+                Stream.of(names).anyMatch(name -> Tasks.has(name, "\\w+://.*").test(context));
         return this;
     }
 
@@ -63,6 +72,9 @@ public class ModuleReport implements StepReport {
     public void addFields(Ending ending, Map<Object, Object> result) {
         var backup = String.valueOf(Objects.requireNonNullElse(result.remove(BackupStep.OUTPUT), ""));
         if (ending.hasFailed()) {
+            if (needsCurl) {
+                Tasks.requireCurl(context);
+            }
             return;
         }
         result.putAll(constants);

@@ -64,4 +64,13 @@ public final class Tasks {
                 .filter(output -> !output.stdout().isBlank())
                 .isPresent();
     }
+
+    /**
+     * Call this after a failure. Refuses to let the playbook handle it if the host lacks curl, which Ansible does not need.
+     */
+    public static void requireCurl(ModuleContext context) {
+        if (context.handlesFailure() && testHost(context, "command -v \"$1\" >/dev/null || echo missing", "curl")) {
+            throw context.unsupported("this task on a host without curl", "install curl in an earlier task");
+        }
+    }
 }

@@ -36,7 +36,9 @@ public final class SystemdModule extends ServiceModule {
                         "a user's service manager may end with the user's session, so a later rollback could not reach "
                                 + "it. Run systemctl with `command`")
                 .refusesIf(
-                        Tasks.enables("daemon_reexec").and(Tasks::usesChange),
+                        Tasks.enables("daemon_reexec")
+                                .and(Tasks.has("state", "restarted|reloaded").negate())
+                                .and(Tasks::usesChange),
                         "daemon_reexec",
                         "counts as a change, although it does not in Ansible, so no handler or task can depend on that",
                         "set `changed_when: false` if nothing else in the task can change")

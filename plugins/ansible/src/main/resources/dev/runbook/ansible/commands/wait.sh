@@ -74,4 +74,5 @@ while :; do
 done
 printf 'waited %s s\n%s' "$elapsed" "$output"
 if [ "$status" = 1 ]; then printf '%s\n' "$message" >&2; fi
+[ "$status" -le 1 ] || exit 2
 [ "$status" = 0 ]

@@ -21,6 +21,15 @@ public final class CommandWrappers {
     /** Precedes a command line whose variables the host expands. supervisor.sh removes this wrapper. */
     public static final List<String> EXPANSION = List.of("sh", "-c", "eval exec \"$0\"");
 
+    /**
+     * Precedes a command line, and ends both of its outputs with a dot, because a result is recorded without its trailing line
+     * breaks. This wrapper runs on the host. The shell that waits has the line in its environment, out of reach of {@code pgrep -f}.
+     */
+    public static final List<String> MARK_ENDS = List.of(
+            "sh",
+            "-c",
+            "LINE_TO_RUN=$0 exec sh -c '(eval \"unset LINE_TO_RUN; exec $LINE_TO_RUN\"); status=$?; printf .; printf . >&2; exit $status'");
+
     private CommandWrappers() {}
 
     /** Returns the number of words with which a command line switches to another user, whose name is the third word. */

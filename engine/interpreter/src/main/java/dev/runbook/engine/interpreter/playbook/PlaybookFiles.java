@@ -269,6 +269,11 @@ public final class PlaybookFiles {
         return answers.computeIfAbsent(key, _ -> reader.readOnController(key, source));
     }
 
+    /** Returns whether Ansible would keep facts between runs. */
+    public boolean cachesFacts() {
+        return !findSetting("fact_caching").orElse("memory").endsWith("memory");
+    }
+
     /** Makes a template read the clock again, after a wait that has ended no stage. */
     public void forgetClock() {
         answers.remove(HostReader.CLOCK);

@@ -57,6 +57,13 @@ record FactGathering(PlayScopes scopes, HostSelector selector, Set<String> deleg
                 requestFrom(targets, new Progress.Boundary(scopes.play().keys().position(), "the play gathers facts"));
         var requested = new HashMap<HostState, Supplier<Map<String, Object>>>();
         targets.forEach((state, target) -> requested.put(state, () -> gathering.getFacts(target)));
+        for (var host : hosts) {
+            host.data.awaitFacts();
+            if (scopes.sources().files().cachesFacts()) {
+                // Ansible's cache has the facts of a host before its batch begins.
+                host.data.setGatheredFacts(Objects.requireNonNull(requested.get(host)));
+            }
+        }
         return Map.copyOf(requested);
     }
 

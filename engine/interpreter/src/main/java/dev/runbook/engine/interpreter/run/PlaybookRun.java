@@ -32,8 +32,10 @@ import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.RunbookLoadResult;
 import dev.runbook.engine.language.Step;
 import dev.runbook.engine.language.catalog.Catalog;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -232,13 +234,22 @@ public final class PlaybookRun {
         if (directory.equals(main) || !hasVariablesDirectory(main)) {
             return List.of();
         }
+        var hidden = new ArrayList<>(List.of(main.resolve("group_vars"), main.resolve("host_vars")));
         for (var inventory : source.request().inventories()) {
             var path = base.resolve(inventory).normalize();
-            if (main.equals(Files.isRegularFile(path) ? path.getParent() : path)) {
-                return List.of();
-            }
+            var home = Files.isRegularFile(path) ? path.resolveSibling("") : path;
+            hidden.removeIf(variables -> isSameDirectory(variables, home.resolve(variables.getFileName())));
         }
-        return List.of(main.resolve("group_vars"), main.resolve("host_vars"));
+        return List.copyOf(hidden);
+    }
+
+    /** An inventory often has a link to the variables next to the playbook. */
+    private static boolean isSameDirectory(Path first, Path second) {
+        try {
+            return Files.isSameFile(first, second);
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     private static boolean hasVariablesDirectory(Path directory) {

@@ -42,6 +42,11 @@ public final class HostData {
     /** Returns the keyword {@code environment} with which Ansible would have gathered the facts. */
     Supplier<Map<Object, Object>> factEnvironment = Map::of;
 
+    boolean isEvaluatingFactEnvironment;
+
+    /** Whether missing facts are certain to be missing in Ansible too, because they were cleared or are not due yet. */
+    boolean awaitsFacts;
+
     HostData(InventoryHost host) {
         this.host = host;
     }
@@ -112,6 +117,11 @@ public final class HostData {
     public void clearFacts() {
         facts = Optional.empty();
         moduleFacts.clear();
+        awaitFacts();
+    }
+
+    public void awaitFacts() {
+        awaitsFacts = true;
     }
 
     public boolean hasGatheredFacts() {

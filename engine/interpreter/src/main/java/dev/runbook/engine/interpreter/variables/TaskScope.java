@@ -369,16 +369,22 @@ public final class TaskScope {
     }
 
     private Object addEnvironment(Object gathered) {
+        if (state.isEvaluatingFactEnvironment) {
+            return JinjaValue.Undefined.ofVariable("ansible_env");
+        }
         var all = new LinkedHashMap<Object, Object>((Map<?, ?>) gathered);
-        all.putAll(state.factEnvironment.get());
+        state.isEvaluatingFactEnvironment = true;
+        try {
+            all.putAll(state.factEnvironment.get());
+        } finally {
+            state.isEvaluatingFactEnvironment = false;
+        }
         return all;
     }
 
     /** Evaluates {@code environment} for fact gathering, which leaves out the variables that need the fact {@code env}. */
     public Map<Object, Object> evaluateEnvironmentWithoutFacts() {
-        var missing = JinjaValue.Undefined.ofVariable("ansible_env");
-        var scope =
-                with(Map.of("ansible_env", missing, "ansible_facts", missing)).withoutRunTimeLookups();
+        var scope = withoutRunTimeLookups();
         var all = new LinkedHashMap<Object, Object>();
         for (var written : task.listInherited("environment")) {
             for (var part :
@@ -588,12 +594,10 @@ public final class TaskScope {
             case "ansible_remote_tmp" -> true;
             default ->
                 state.facts.isEmpty()
-                        && Task.find(play.keys(), "gather_facts").isPresent()
+                        && (state.awaitsFacts
+                                || Task.find(play.keys(), "gather_facts").isPresent())
                         && InventoryIndex.FACT.matcher(name).matches()
-                        && sources.files()
-                                .findSetting("fact_caching")
-                                .orElse("memory")
-                                .endsWith("memory");
+                        && !sources.files().cachesFacts();
         };
     }
 
@@ -918,13 +922,11 @@ public final class TaskScope {
                         found = entry.value() instanceof Scalar text && text.isTemplate()
                                 ? evaluateMapping(text, "the defaults of a module")
                                 : Task.readVariables(Optional.of(entry.value()));
-                    } else if (name.endsWith("testgroup")
-                            || sources.modules()
-                                    .find(task)
-                                    .filter(it -> it.listDelegates(module).contains(name))
-                                    .isPresent()) {
-                        // Ansible applies the defaults of the module that it selects for the host, and those of its
-                        // only group.
+                    } else if (sources.modules()
+                            .find(task)
+                            .filter(it -> it.listDelegates(module).contains(name))
+                            .isPresent()) {
+                        // Ansible applies the defaults of the module that it selects for the host.
                         throw Refusals.unsupported(
                                         "applying the module_defaults of " + name + " to " + module,
                                         "list the defaults under " + module)

@@ -3,6 +3,8 @@ package dev.runbook.engine.runtime.execute;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.Probe;
+import dev.runbook.api.model.CommandText;
+import dev.runbook.engine.formats.text.CommandWrappers;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.journal.RunState.ActionStatus;
@@ -103,7 +105,8 @@ final class StoppedUnitFinder {
      */
     private void trackCommands(StepState step, Action action, ActionStatus status) {
         // Removes the shell, quotes and redirections.
-        var script = String.join(" ", action.command()).replaceAll("^\\S+ -c |['\"]| \\d?>+&? *[^\\s;&|]+", "");
+        var script = String.join(" ", removeMarkEnds(action.command()))
+                .replaceAll("^\\S+ -c |['\"]| \\d?>+&? *[^\\s;&|]+", "");
         boolean isLeading = true;
         for (var command : script.strip().split("\\s*[;&|\\n]+\\s*", -1)) {
             isLeading &= CONTROL_COMMAND.matcher(command).matches();
@@ -119,6 +122,12 @@ final class StoppedUnitFinder {
                 parseUnits(stop).forEach(name -> add(name, name, step));
             }
         }
+    }
+
+    private static List<String> removeMarkEnds(List<String> argv) {
+        return !argv.isEmpty() && argv.subList(0, argv.size() - 1).equals(CommandWrappers.MARK_ENDS)
+                ? CommandText.splitCommandLine(argv.getLast())
+                : argv;
     }
 
     /** systemd may start the dependents of a unit with it, and the service of a socket, a timer or a path at any time. */
