@@ -154,6 +154,66 @@ class SimulatedNodesTest {
                 .contains("the etcd key does not exist");
     }
 
+    @Test
+    void givesMemberFullTimeToReturnKeyThatSnapshotHas() throws IOException {
+        var saved = directory.resolve("restore.plan");
+        var _ = planRestore(
+                "      etcd: true\n",
+                "      etcd: true\n      present: [/registry/namespaces/default]\n",
+                "--output=" + saved);
+
+        assertThat(Files.readString(saved).replaceAll("\\s", ""))
+                .contains("namespaces/default\",\"present\":true},\"deadline\":\"PT3M\"");
+    }
+
+    @Test
+    void acceptsCheckOfKeyAfterStepThatChangesKeys() throws IOException {
+        var next = "  - name: Start every API server";
+
+        assertThat(planRestore(next, "  - verify: {absent: [/registry/namespaces/default]}\n" + next, "-v"))
+                .contains("/registry/namespaces/default is absent");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        '{{ inputs.snapshot }}' | `runbook revert` restores the old data
+        fetched-by-the-run.db   | The lost objects are unknown
+        '{{ early.stdout }}'    | The lost objects are unknown
+        """)
+    void showsDataLossOfRestoreInForecast(String file, String expected) throws IOException {
+        var runbook = Files.writeString(directory.resolve("forecast.yml"), """
+            hosts: etcd
+            inputs: {snapshot: path}
+            steps:
+              - {command: {argv: [id], read_only: true}, register: early}
+              - snapshot:
+              - restore: {snapshot: '%s'}
+              - stop-apiserver:
+              - stop-etcd:
+              - switch-data:
+              - start-etcd:
+              - verify:
+              - commit:
+              - start-apiserver:
+            finally: [{debug: '{{ early.rc }}'}]
+            """.formatted(file));
+
+        assertThat(program.run("plan", runbook.toString(), "-i", STACKED, "-e", "snapshot=" + snapshot, "--simulate")
+                        .expect(ExitCode.DONE)
+                        .stdout())
+                .containsSubsequence("Data loss: Every write that is not in the snapshot", "\nForecast")
+                .contains(expected);
+    }
+
+    private String planRestore(String target, String replacement, String option) {
+        var runbook =
+                RunbookText.shipped("restore.yml").replace(target, replacement).writeTo(directory);
+        return program.run(
+                        "plan", runbook.toString(), "-i", STACKED, "-e", "snapshot=" + snapshot, "--simulate", option)
+                .expect(ExitCode.DONE)
+                .stdout();
+    }
+
     private CliResult restoreWithStepsBeforeCommit(String... steps) throws IOException {
         var commit = "  - name: Commit\n";
         var runbook = RunbookText.shipped("restore.yml")

@@ -53,6 +53,9 @@ class LostControllerTest {
         var owner = new SingleHostOperator(cluster.fleet(), directory.resolve("first"));
         var restore = owner.buildArguments(
                 nodes.getFirst(), "apply", "restore", "-y", "--json", "-e", "snapshot=" + harness.snapshot());
+        // Only the first restore changes the member lists, so it has more journal records than the later ones.
+        new CliRunner(owner.state()).run(restore).expect(ExitCode.DONE);
+        cluster.awaitSettled();
         var steps =
                 CrashPoint.parseAll(new CliRunner(owner.state())
                                 .run(restore)

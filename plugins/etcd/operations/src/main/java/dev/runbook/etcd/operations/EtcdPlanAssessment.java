@@ -6,6 +6,7 @@ import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.controller.reports.PlanConsequences;
 import dev.runbook.engine.runtime.execute.PlanJournalConverter;
 import dev.runbook.engine.runtime.plan.Plan;
+import dev.runbook.engine.runtime.plan.PlanForecast;
 import dev.runbook.engine.runtime.plan.PlannedStep;
 import dev.runbook.etcd.backup.actions.BackupAction;
 import dev.runbook.etcd.backup.actions.StreamSnapshot;
@@ -28,6 +29,8 @@ import java.util.stream.Stream;
 
 /** Works out which etcd data a plan discards, when clients cannot reach the cluster, and how the run is taken back. */
 final class EtcdPlanAssessment {
+    private static final String RESTORE_LOSS = "Every write that is not in the snapshot, up to the moment etcd stops.";
+
     private final Plan plan;
     private final Map<String, String> inputs;
 
@@ -126,7 +129,16 @@ final class EtcdPlanAssessment {
 
     private List<String> describeDataLoss() {
         if (hasRole(ControlPlaneRoles.RESTORES_DATA)) {
-            return List.of("Every write that is not in the snapshot, up to the moment etcd stops.");
+            return List.of(RESTORE_LOSS);
+        }
+        // These steps have no actions yet, but they run without another confirmation.
+        var unplanned = plan.withForecastSteps().steps().stream()
+                .filter(step -> step.roles().contains(PlanForecast.UNKNOWN))
+                .toList();
+        if (unplanned.stream().anyMatch(step -> Set.of("restore", "switch-data").contains(step.type()))) {
+            return List.of(
+                    RESTORE_LOSS,
+                    "The lost objects are unknown, because the restore cannot be planned before the run.");
         }
         var lines = new ArrayList<String>();
         if (hasType("compact")) {
@@ -142,7 +154,13 @@ final class EtcdPlanAssessment {
         if (hasType("retire-encryption-keys")) {
             lines.add("None in etcd. Earlier backups can be read only with the old key.");
         }
-        return lines.isEmpty() ? List.of("None in etcd. The members keep their data.") : lines;
+        if (lines.isEmpty()) {
+            lines.add(
+                    unplanned.isEmpty()
+                            ? "None in etcd. The members keep their data."
+                            : "Unknown, because some steps cannot be planned before the run.");
+        }
+        return List.copyOf(lines);
     }
 
     private List<String> describeDowntime() {
@@ -247,11 +265,11 @@ final class EtcdPlanAssessment {
         }
         boolean restores = hasRole(ControlPlaneRoles.RESTORES_DATA);
         if (!(restores || hasRole(ControlPlaneRoles.CHANGES_ETCD_VERSION))
-                || plan.steps().stream().noneMatch(PlannedStep::commits)) {
+                || plan.withForecastSteps().steps().stream().noneMatch(PlannedStep::commits)) {
             return List.of();
         }
         var recorded = PlanJournalConverter.toJournalRecord(
-                        plan.withoutDiffs(), plan.run().planned())
+                        plan.withForecastSteps().withoutDiffs(), plan.run().planned())
                 .plan();
         if (!restores) {
             var lines = new ArrayList<String>();

@@ -10,24 +10,32 @@ import dev.runbook.etcd.cluster.snapshot.CachingSnapshotReader;
 import dev.runbook.etcd.cluster.snapshot.SnapshotFacts;
 import dev.runbook.etcd.cluster.snapshot.SnapshotReader;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
+import dev.runbook.etcd.core.snapshot.KeyspaceView;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
 /** Looks up the keys of a {@code verify} step in the snapshot, if nothing can write them between the restore and the step. */
-record RestoredKeyCheck(ControlPlaneContext context, RestoredMemberSpec restored) {
-    /** Returns a refusal if the restored data is certain to fail the check. */
-    Optional<StepPlan> findRefusal(List<String> present, List<String> absent) {
-        if (context.isStateFlagSetByEarlierStep(PlannerFlag.OTHER_STEP_IN_CHANGE)) {
-            return Optional.empty();
-        }
-        var snapshot = findSnapshot();
-        if (snapshot.isEmpty()) {
+record RestoredKeyCheck(KeyspaceView keys) {
+    /** Returns empty if the snapshot does not show which keys the member has. */
+    static Optional<RestoredKeyCheck> create(ControlPlaneContext context, RestoredMemberSpec restored) {
+        var snapshot = findSnapshot(context, restored);
+        if (snapshot.isEmpty() || context.isStateFlagSetByEarlierStep(PlannerFlag.OTHER_STEP_IN_CHANGE)) {
             return Optional.empty();
         }
         try {
-            var keys = CachingSnapshotReader.of(context.files()).readKeyNames(snapshot.get());
+            return Optional.of(new RestoredKeyCheck(
+                    CachingSnapshotReader.of(context.files()).readKeyNames(snapshot.get())));
+        } catch (InvalidSnapshotException _) {
+            // The keys of this snapshot cannot be read here. The step still checks them on the members.
+            return Optional.empty();
+        }
+    }
+
+    /** Returns a refusal if the restored data is certain to fail the check. */
+    Optional<StepPlan> findRefusal(List<String> present, List<String> absent) {
+        try {
             for (var key : present) {
                 if (keys.findKey(key.getBytes(StandardCharsets.UTF_8)).isEmpty()) {
                     return Optional.of(refuse(key + " must be present, but the snapshot lacks that key"));
@@ -42,13 +50,13 @@ record RestoredKeyCheck(ControlPlaneContext context, RestoredMemberSpec restored
                 }
             }
         } catch (InvalidSnapshotException _) {
-            // The keys of this snapshot cannot be read here. The step still checks them on the members.
+            // The step still checks the keys on the members.
         }
         return Optional.empty();
     }
 
     /** Returns the file that the member was restored from, if the controller has read it. */
-    private Optional<Path> findSnapshot() {
+    private static Optional<Path> findSnapshot(ControlPlaneContext context, RestoredMemberSpec restored) {
         var snapshots = context.snapshots();
         var expected = new SnapshotReader.ExpectedRevisionAndHash(restored.revision(), restored.hash());
         return snapshots.listSnapshots().stream()

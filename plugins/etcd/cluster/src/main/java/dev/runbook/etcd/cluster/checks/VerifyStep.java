@@ -16,7 +16,6 @@ import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepPlan.PlannedActions;
 import dev.runbook.engine.jinja.JinjaCondition;
-import dev.runbook.engine.runtime.plan.PlannerFlag;
 import dev.runbook.etcd.cluster.components.ApiServerAddress;
 import dev.runbook.etcd.cluster.components.HeldComponents;
 import dev.runbook.etcd.cluster.components.ServiceRestartChecks;
@@ -181,7 +180,10 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
          */
         private static final Duration METRICS_TIMEOUT = Duration.ofSeconds(10);
 
-        /** The time for a check whose result nothing can change any more. It only allows for a lost request. */
+        /**
+         * The time for a check whose result nothing can change any more. A large database adds to it, because a member
+         * may not answer while another host compares its KV hash.
+         */
         private static final Duration DECIDED_TIMEOUT = Duration.ofSeconds(5);
 
         private final Parameters parameters;
@@ -263,16 +265,18 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
         private Optional<StepPlan> verifyKeys(MemberFacts member) {
             var timeout = deadline;
             if (isInOutage(member)) {
-                var refusal = RestoreDirectoryLayout.findRestoredMember(context, member)
-                        .flatMap(restored -> new RestoredKeyCheck(context, restored)
-                                .findRefusal(parameters.present(), parameters.absent()));
+                var snapshot = RestoreDirectoryLayout.findRestoredMember(context, member)
+                        .flatMap(restored -> RestoredKeyCheck.create(context, restored));
+                var refusal = snapshot.flatMap(check -> check.findRefusal(parameters.present(), parameters.absent()));
                 if (refusal.isPresent()) {
                     return refusal;
                 }
-                awaitMember(member);
-                timeout = context.isStateFlagSetByEarlierStep(PlannerFlag.OTHER_STEP_IN_CHANGE)
-                        ? context.timeoutOrDefault(DECIDED_TIMEOUT)
-                        : DECIDED_TIMEOUT;
+                // If the snapshot can pass the check, only a slow member or a lease delays it, and both deserve the
+                // full time.
+                if (snapshot.isEmpty()) {
+                    awaitMember(member);
+                    timeout = context.computeTimeoutForDatabaseSize(DECIDED_TIMEOUT);
+                }
             }
             for (var key : parameters.present()) {
                 addWaitAction(new KeyExistenceProbe(member.access(), key, true), timeout);
@@ -555,7 +559,9 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
             if (isInOutage(member) && !context.isStateFlagSetByEarlierStep(ControlPlaneFlag.VERSION_CHANGED)) {
                 // A running member does not change its own version.
                 awaitMember(member);
-                addWaitAction(new MemberVersionProbe(member.access(), version, Optional.empty()), DECIDED_TIMEOUT);
+                addWaitAction(
+                        new MemberVersionProbe(member.access(), version, Optional.empty()),
+                        context.computeTimeoutForDatabaseSize(DECIDED_TIMEOUT));
             }
             // etcd sets the cluster version only when every member reports its own version.
             boolean allReachable = context.cluster().countExcludedMembers() == 0;

@@ -7,6 +7,7 @@ import dev.runbook.api.step.StepConditions.Precondition;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepPlan.PlannedActions;
+import dev.runbook.engine.runtime.plan.PlannerFlag;
 import dev.runbook.etcd.cluster.binaries.EtcdctlLocator;
 import dev.runbook.etcd.cluster.components.LeaderLeases;
 import dev.runbook.etcd.cluster.discovery.UnreachableMemberCheck;
@@ -46,7 +47,8 @@ public final class ReleaseLeaderLeasesStep extends ControlPlaneStep<ReleaseLeade
         return StepConditions.of(StepConditions.StepCategory.CHANGES)
                 .withPreconditions(
                         Precondition.of(ControlPlaneFlag.API_STOPPED),
-                        Precondition.requireFalse(ControlPlaneFlag.MEMBER_STOPPED));
+                        Precondition.requireFalse(ControlPlaneFlag.MEMBER_STOPPED))
+                .withStateFlagsToSet(PlannerFlag.OTHER_STEP_IN_CHANGE);
     }
 
     @Override

@@ -186,13 +186,12 @@ public final class Diagnoser {
         var status = determineClusterStatus(causes);
 
         var notes = new ArrayList<>(Note.of(Note.Kind.ADVICE, runs.listNotes()));
-        cluster.reachableHosts()
-                .forEach(host -> notes.addAll(
-                        Note.of(Note.Kind.BACKGROUND, new HostChecks(cluster, commands, host).listNotes())));
+        cluster.reachableHosts().forEach(host -> notes.addAll(new HostChecks(cluster, commands, host).listNotes()));
         Stream.of(
                         Note.of(Note.Kind.ADVICE, certificates.listNotes()),
                         Note.of(Note.Kind.ADVICE, latency.listNotes()),
                         Note.of(Note.Kind.BACKGROUND, services.listNotes()),
+                        Note.of(Note.Kind.ADVICE, new KubeadmPinChecks(cluster).listNotes()),
                         Note.of(Note.Kind.ADVICE, listClusterNotes()),
                         Note.of(Note.Kind.BACKGROUND, DataDirectoryChecks.describeSearches(cluster)),
                         new WalChecks(cluster).listNotes(),

@@ -12,6 +12,7 @@ import dev.runbook.etcd.cluster.datadir.DefragTempFileCheck;
 import dev.runbook.etcd.cluster.facts.ContainerRuntime;
 import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.doctor.diagnosis.Diagnosis.Note;
 import dev.runbook.etcd.doctor.evidence.ComponentState;
 import dev.runbook.etcd.doctor.evidence.HostEvidence;
 import java.time.Duration;
@@ -77,12 +78,13 @@ record HostChecks(ClusterView cluster, ShellCommandBuilder commands, HostFacts h
         return problem.isError() ? cause : cause.asWarning();
     }
 
-    List<String> listNotes() {
+    List<Note> listNotes() {
         var accepted = host.problems().stream()
                 .filter(problem -> problem.code().equals(SudoLogException.CODE) && problem.severity() == Severity.NOTE)
                 .map(problem -> "On " + host.host() + ", " + problem.summary() + ". You have accepted that.");
-        return Stream.concat(accepted, new BootChecks(cluster, commands, host).listNotes().stream())
-                .toList();
+        var notes = new ArrayList<>(Note.of(Note.Kind.BACKGROUND, accepted.toList()));
+        notes.addAll(Note.of(Note.Kind.ADVICE, new BootChecks(cluster, commands, host).listNotes()));
+        return notes;
     }
 
     private HostEvidence hostEvidence() {

@@ -203,11 +203,6 @@ record ServiceChecks(ClusterView cluster, ShellCommandBuilder commands) {
 
     /** Quotes a policy that rejected a test object. Only the user can tell whether it also rejects real objects. */
     List<String> listNotes() {
-        return Stream.concat(listNotesOfChecks().stream(), new KubeadmPinChecks(cluster).listNotes().stream())
-                .toList();
-    }
-
-    private List<String> listNotesOfChecks() {
         if (admission().checkPolicies().isPresent()) {
             return List.of();
         }

@@ -35,7 +35,9 @@ class LatentFaultsTest {
                 .diagnose();
 
         assertThat(diagnosis.status()).isEqualTo(Diagnosis.ClusterStatus.HEALTHY);
-        assertThat(diagnosis.notes()).anyMatch(note -> note.contains("a reboot removes /run/secrets/peer.key"));
+        assertThat(diagnosis.observations())
+                .filteredOn(note -> note.kind() == Diagnosis.Note.Kind.ADVICE)
+                .anyMatch(note -> note.text().contains("a reboot removes /run/secrets/peer.key"));
     }
 
     @ParameterizedTest

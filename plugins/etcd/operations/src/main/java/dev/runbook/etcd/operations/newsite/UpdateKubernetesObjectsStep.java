@@ -5,6 +5,7 @@ import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepConditions.Precondition;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepPlan.PlannedActions;
+import dev.runbook.engine.runtime.plan.PlannerFlag;
 import dev.runbook.etcd.cluster.binaries.EtcdctlLocator;
 import dev.runbook.etcd.cluster.etcdctl.PutAndDeleteKeys;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
@@ -35,7 +36,8 @@ public final class UpdateKubernetesObjectsStep extends ControlPlaneStep<UpdateKu
                 .withPreconditions(
                         Precondition.of(ControlPlaneFlag.SWITCHED),
                         Precondition.of(ControlPlaneFlag.VERIFIED),
-                        Precondition.of(ControlPlaneFlag.API_STOPPED));
+                        Precondition.of(ControlPlaneFlag.API_STOPPED))
+                .withStateFlagsToSet(PlannerFlag.OTHER_STEP_IN_CHANGE);
     }
 
     @Override
