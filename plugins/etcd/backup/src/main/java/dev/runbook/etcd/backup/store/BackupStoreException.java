@@ -51,6 +51,13 @@ public final class BackupStoreException extends IOException {
         return kind == FailureKind.INVALID || kind == FailureKind.MISSING;
     }
 
+    /** Returns this failure as the fault of one object, which hides no other. */
+    public BackupStoreException toUnreadable() {
+        return kind == FailureKind.OTHER || kind == FailureKind.DENIED
+                ? new BackupStoreException(FailureKind.UNREADABLE, String.valueOf(getMessage()), hint)
+                : this;
+    }
+
     public String hint() {
         return hint;
     }

@@ -101,7 +101,7 @@ public final class FileSystemBackupStore implements BackupStore {
                     try {
                         return source.read(bytes, offset, length);
                     } catch (IOException e) {
-                        throw translateError("cannot read " + file, e);
+                        throw translateError("cannot read " + file, e).toUnreadable();
                     }
                 }
 
@@ -111,7 +111,7 @@ public final class FileSystemBackupStore implements BackupStore {
                 }
             };
         } catch (IOException e) {
-            throw translateError("cannot read " + file, e);
+            throw translateError("cannot read " + file, e).toUnreadable();
         }
     }
 

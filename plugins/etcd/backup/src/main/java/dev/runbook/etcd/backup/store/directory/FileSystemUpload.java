@@ -3,6 +3,7 @@ package dev.runbook.etcd.backup.store.directory;
 import dev.runbook.engine.formats.io.BulkOutputStream;
 import dev.runbook.engine.formats.io.DurableFile;
 import dev.runbook.engine.formats.io.OwnerOnly;
+import dev.runbook.etcd.backup.schedule.JobUser;
 import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.backup.store.ObjectUpload;
 import dev.runbook.etcd.backup.store.UnfinishedUpload;
@@ -12,8 +13,10 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributeView;
 import java.util.Set;
 
 /** An upload to a local directory. The data is written to a hidden file until the upload is complete. */
@@ -61,11 +64,22 @@ final class FileSystemUpload implements ObjectUpload {
     public void publish() throws BackupStoreException {
         try {
             channel.close();
+            giveToService();
             DurableFile.publish(partialFile, file);
         } catch (FileAlreadyExistsException e) {
             throw BackupStoreException.forExistingObject(file);
         } catch (IOException e) {
             throw FileSystemBackupStore.translateError("cannot write " + file, e);
+        }
+    }
+
+    /** A service could not read a file that root has added to its store, such as the result of a drill by hand. */
+    private void giveToService() throws IOException {
+        var service = Files.getOwner(partialFile.resolveSibling("."));
+        // The service can replace the file with a link.
+        var view = Files.getFileAttributeView(partialFile, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+        if (service.getName().equals(JobUser.NAME) && view.getOwner().getName().equals("root")) {
+            view.setOwner(service);
         }
     }
 

@@ -45,6 +45,18 @@ class DirectoryStoreTest extends StoreContractTest {
         assertThat(disk.resolve("mount")).doesNotExist();
     }
 
+    @Test
+    void blamesObjectForFailedRead() throws IOException {
+        Files.createDirectories(disk.resolve("backups/one"));
+
+        assertThat(failureKindOf(() -> {
+                    try (var content = open().read("one")) {
+                        content.readAllBytes();
+                    }
+                }))
+                .isEqualTo(FailureKind.UNREADABLE);
+    }
+
     private static String mode(Path path) throws IOException {
         return PosixFilePermissions.toString(Files.getPosixFilePermissions(path));
     }
