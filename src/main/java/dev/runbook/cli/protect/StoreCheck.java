@@ -58,15 +58,16 @@ record StoreCheck(BackupStore store, ProtectionSettings settings, Instant now) {
     void requireNoExpiry(AllowedSigners signers) throws IOException, UsageException {
         var source = new StoreSource(store, Optional.of(signers), now);
         var cluster = ProtectionStatus.readCluster(source);
+        var points = source.readLog(cluster).checkNewestPieces(store, 0);
         var expired = new BackupRetention(settings.toRetentionPolicy(), List.of(), now)
-                .decide(cluster).stream()
+                .decide(points, settings.getDuration(Setting.KEEP_LOG)).stream()
                         .filter(decision -> !decision.kept())
                         .map(decision -> decision.backup().name().baseName())
                         .toList();
         if (!expired.isEmpty()) {
             throw refuseExpiry("these backups: " + String.join(", ", expired), "keep_daily or keep_weekly");
         }
-        var points = source.readLog(cluster).points();
+
         if (new LogRetention(points, cluster.backups(), settings.getDuration(Setting.KEEP_LOG)).shortensPeriods()) {
             throw refuseExpiry(
                     "the pieces of the log that are older than " + settings.get(Setting.KEEP_LOG), "keep_log");

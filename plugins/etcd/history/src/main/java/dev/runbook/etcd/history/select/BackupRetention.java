@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -43,6 +44,35 @@ public record BackupRetention(RetentionPolicy policy, List<String> named, Instan
 
     /** Returns one decision for each backup, with the newest backup first. */
     public List<Decision> decide(ClusterBackups cluster) {
+        return decide(cluster, Set.of());
+    }
+
+    /**
+     * Also keeps the backups that follow a restore or a gap, because the log up to the next kept backup has no other base. The
+     * policy still decides where the oldest period begins, and a size limit wins.
+     *
+     * @param logRetention the time before the newest backup that stays recoverable
+     */
+    public List<Decision> decide(RecoverablePoints points, Duration logRetention) {
+        var oldest = decide(points.cluster()).reversed().stream()
+                .filter(Decision::kept)
+                .map(decision -> decision.backup().name())
+                .findFirst();
+        var limit = points.findNewestBase().map(newest -> newest.name().taken().minus(logRetention));
+        if (oldest.isEmpty() || limit.isEmpty() || policy.maxTotalSize().isPresent()) {
+            return decide(points.cluster());
+        }
+        return decide(
+                points.cluster(),
+                points.listPeriods().stream()
+                        .map(RecoverablePoints.Period::base)
+                        .filter(base -> base.isNewerThan(oldest.get())
+                                && base.name().taken().isAfter(limit.get()))
+                        .map(Backup::name)
+                        .collect(Collectors.toSet()));
+    }
+
+    private List<Decision> decide(ClusterBackups cluster, Set<BackupName> periodBases) {
         var byPolicy = applyPolicy(cluster);
         var drilled = cluster.findLastDrilled().map(Backup::name);
         var decisions = cluster.backups().stream()
@@ -50,6 +80,7 @@ public record BackupRetention(RetentionPolicy policy, List<String> named, Instan
                         .map(decision -> new Decision(backup, decision.kept(), decision.reason()))
                         .orElseGet(() -> new Decision(backup, true, explainExemption(backup))))
                 .map(it -> it.keepIf(drilled.equals(Optional.of(it.backup().name())), "last drilled"))
+                .map(it -> it.keepIf(periodBases.contains(it.backup().name()), "begins a recoverable period"))
                 .toList();
         var hostFiles = new HashMap<BackupName, String>();
         for (var decision : decisions) {

@@ -55,7 +55,7 @@ public record StorePruner(
         var log = source.readLog(cluster);
         boolean refused = false;
         var remaining = new ArrayList<>(cluster.backups());
-        for (var decision : retention.decide(cluster)) {
+        for (var decision : retention.decide(log.checkNewestPieces(source.store(), 0), logRetention)) {
             var backup = decision.backup();
             boolean hidden = !decision.kept()
                     && source.store().isVersioned(backup.objects().getFirst().name());

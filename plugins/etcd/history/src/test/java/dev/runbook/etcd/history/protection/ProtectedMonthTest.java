@@ -158,4 +158,21 @@ class ProtectedMonthTest {
                 .as("after the piece has expired")
                 .isEmpty();
     }
+
+    @Test
+    void keepsBackupThatFollowsGapAsLongAsItsLog() throws IOException {
+        site.store.delete(site.ship(Duration.ofHours(1), createContent(8)).name());
+        site.backUp();
+        var afterGap = site.store.now;
+        shipHours(6);
+        site.backUp();
+        shipHours(1);
+
+        site.prune();
+
+        assertThat(site.judge().store().period().orElseThrow().start()).isEqualTo(afterGap);
+        skipDays(8);
+        assertThat(site.open().readOwnCluster().backups())
+                .noneMatch(backup -> backup.name().taken().equals(afterGap));
+    }
 }
