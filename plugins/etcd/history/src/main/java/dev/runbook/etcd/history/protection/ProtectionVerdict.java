@@ -38,6 +38,7 @@ public record ProtectionVerdict(StoreSummary store, Optional<Risk> risk) {
         KEYS_MISSING,
         TOO_OLD,
         HOST_FILES_MISSING,
+        BACKUP_OVERDUE,
         DRILL_FAILED,
         DRILL_OVERDUE,
         CHECK_OVERDUE,
@@ -102,6 +103,16 @@ public record ProtectionVerdict(StoreSummary store, Optional<Risk> risk) {
                         .filter(count -> count > 0)
                         .map(count -> "the newest backup lacks the certificates and keys of "
                                 + CountFormatter.format(count, "host"));
+            // The log still has every write, but each day makes its replay longer. Only an inventory declares the
+            // interval.
+            case BACKUP_OVERDUE ->
+                Optional.of("the backup is overdue")
+                        .filter(_ -> settings.declared().containsKey(Setting.BACKUP_INTERVAL)
+                                && isOlder(
+                                        store.base().map(backup -> backup.name().taken()),
+                                        settings.getDuration(Setting.BACKUP_INTERVAL)
+                                                .multipliedBy(2),
+                                        now));
             case DRILL_FAILED -> store.findFailedDrill().map(failed -> "the last drill has failed: " + failed.result());
             // One missed drill is no risk, because a drill gives way to every run of an operator.
             case DRILL_OVERDUE ->

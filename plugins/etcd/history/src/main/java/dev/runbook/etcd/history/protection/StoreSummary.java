@@ -7,6 +7,7 @@ import dev.runbook.etcd.backup.BackupSide;
 import dev.runbook.etcd.backup.LossReport;
 import dev.runbook.etcd.backup.catalog.Backup;
 import dev.runbook.etcd.backup.catalog.BackupPart;
+import dev.runbook.etcd.cluster.model.HostInstallationType;
 import dev.runbook.etcd.history.select.RecoverablePoints;
 import dev.runbook.etcd.history.select.RecoverableWindow;
 import java.time.Duration;
@@ -106,15 +107,29 @@ public record StoreSummary(
                 .filter(check -> !check.passed());
     }
 
-    /** Returns the number of members whose host files a backup lacks. */
+    /** Returns the number of hosts whose files a backup lacks. The files of an API server do not replace those of a member. */
     static int countMissingHostFiles(Backup backup) {
-        int members = backup.findSnapshotContent()
-                .map(snapshot -> snapshot.members().size())
-                .orElse(1);
-        int saved = (int) backup.hostFileParts().stream()
+        var snapshot = backup.findSnapshotContent();
+        int members = snapshot.map(found -> found.members().size()).orElse(1);
+        var side = snapshot.flatMap(BackupManifest.Snapshot::side);
+        var saved = backup.hostFileParts().stream()
                 .filter(part -> part.findProblem().isEmpty())
+                .flatMap(part -> part.parsedManifest().stream())
+                .map(BackupManifest::content)
+                .filter(BackupManifest.Files.class::isInstance)
+                .map(BackupManifest.Files.class::cast)
+                .toList();
+        long savedMembers = saved.stream()
+                .filter(files -> side.isEmpty() || isOfMember(files, side.get()))
                 .count();
-        return Math.max(members, backup.hostFileParts().size()) - saved;
+        return (int) Math.max(members - savedMembers, backup.hostFileParts().size() - saved.size());
+    }
+
+    /** A side omits a member that was stopped and had no data, so the files themselves count too. */
+    private static boolean isOfMember(BackupManifest.Files files, BackupSide side) {
+        return side.members().stream().anyMatch(member -> member.name().equals(files.host()))
+                || files.profile().equals(HostInstallationType.EXTERNAL.label())
+                || files.files().keySet().stream().anyMatch(path -> path.endsWith("/manifests/etcd.yaml"));
     }
 
     /** Returns the keys to which every part of a backup is encrypted. */

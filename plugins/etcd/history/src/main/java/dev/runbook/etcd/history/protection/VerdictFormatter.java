@@ -100,7 +100,7 @@ public record VerdictFormatter(ProtectionVerdict verdict, String store) {
             case DATA_LOST ->
                 String.join("; ", verdict.store().loss().orElseThrow().listChoices());
             case NO_BACKUP, NOT_ENCRYPTED, NO_LOG -> adviseProtection(store);
-            case BACKUP_DAMAGED, LOG_HAS_GAP, KEYS_MISSING -> backUp;
+            case BACKUP_DAMAGED, LOG_HAS_GAP, KEYS_MISSING, BACKUP_OVERDUE -> backUp;
             case TOO_OLD ->
                 "run `" + repeat
                         + "` on the machine that protects the cluster. It starts the service, or names the host or the store at fault";

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.etcd.backup.BackupCheckResult;
 import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.backup.BackupName;
+import dev.runbook.etcd.backup.BackupSide;
 import dev.runbook.etcd.backup.LossReport;
 import dev.runbook.etcd.backup.catalog.Backup;
 import dev.runbook.etcd.backup.catalog.BackupPart;
@@ -29,12 +30,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ProtectionVerdictTest {
     private static final Instant NOW = Instant.parse("2027-01-09T12:00:00Z");
     private static final ProtectionSettings SETTINGS = ProtectionSettings.DEFAULTS
+            .with(Setting.BACKUP_INTERVAL, List.of("6h"))
             .with(Setting.ENCRYPT_TO, List.of("recovery", "service"))
             .with(Setting.IDENTITY, List.of("/service.key"));
 
     /** Describes a protected cluster of two members, apart from one fault. */
     private static StoreSummary describeStore(String fault) {
-        var taken = NOW.minus(Duration.ofHours(fault.equals("old backup") ? 6 : 5));
+        var taken =
+                NOW.minus(Duration.ofHours(fault.equals("overdue backup") ? 12 : fault.equals("old backup") ? 6 : 5));
         var name = new BackupName("prod", taken, 7, "");
         var keys = switch (fault) {
             case "plain" -> List.<String>of();
@@ -44,6 +47,11 @@ class ProtectionVerdictTest {
         };
         var members =
                 List.of(new BackupManifest.Member("1", "a", List.of()), new BackupManifest.Member("2", "b", List.of()));
+        var observed = members.stream()
+                .filter(member -> member.name().equals("a") || !fault.equals("erased member"))
+                .map(member -> ObservedMember.ofStatus(
+                        member.name(), "c1", member.id(), List.of(), Optional.of("1"), List.of(), 7))
+                .toList();
         var snapshot = new BackupManifest.Snapshot(
                 "a",
                 "3.5",
@@ -54,12 +62,18 @@ class ProtectionVerdictTest {
                 new TreeMap<>(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty(),
+                Optional.of(new BackupSide("a", BackupSide.Standing.CURRENT, observed, List.of())),
                 Optional.of(9L),
                 Optional.empty());
         var parts = new ArrayList<>(List.of(createPart(name, "db", keys, snapshot)));
-        for (var host : fault.equals("host missing") ? List.of("a") : List.of("a", "b")) {
-            parts.add(createPart(name, host, keys, new BackupManifest.Files(host, "kubeadm", new TreeMap<>())));
+        var hosts = switch (fault) {
+            case "host missing" -> List.of("a");
+            case "only API server" -> List.of("a", "api");
+            default -> List.of("a", "b");
+        };
+        for (var host : hosts) {
+            var profile = host.equals("api") ? "kubeadm" : "external";
+            parts.add(createPart(name, host, keys, new BackupManifest.Files(host, profile, new TreeMap<>())));
         }
         var drill = new BackupCheckResult(
                 1,
@@ -147,6 +161,10 @@ class ProtectionVerdictTest {
         "stale,              AT_RISK, TOO_OLD",
         "future,             AT_RISK, TOO_OLD",
         "host missing,       AT_RISK, HOST_FILES_MISSING",
+        "only API server,    AT_RISK, HOST_FILES_MISSING",
+        "erased member,      PROTECTED,",
+        "old backup,         PROTECTED,",
+        "overdue backup,     AT_RISK, BACKUP_OVERDUE",
         "failed drill,       AT_RISK, DRILL_FAILED",
         "repeated drill,     PROTECTED,",
         "no drill,           AT_RISK, DRILL_OVERDUE",
