@@ -50,7 +50,8 @@ class ScheduledJobsStackedTest {
             host.render("--cron --at '* * * * *' --name job " + SchedulingHost.BACKUP + "prod");
             host.run("""
                 follow job
-                systemctl start cron
+                systemctl unmask cron
+                    systemctl start cron
                 until journalctl -t job | grep -q ' job\\['; do sleep 1; done
                 rm /etc/cron.d/job
                 flock ~runbook/job.lock true
