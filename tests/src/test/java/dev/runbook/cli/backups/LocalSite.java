@@ -3,6 +3,7 @@ package dev.runbook.cli.backups;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
 import dev.runbook.LocalBinaries;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig;
@@ -16,17 +17,19 @@ import dev.runbook.engine.transport.ssh.SshSettings;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
 import dev.runbook.etcd.cluster.lineage.ClusterRecord;
+import dev.runbook.etcd.cluster.lineage.CurrentCluster;
 import dev.runbook.etcd.cluster.lineage.ObservedMember;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.cluster.probes.ControlPlaneTransport;
 import dev.runbook.etcd.core.client.EtcdGateway;
 import dev.runbook.etcd.core.client.LocalEtcd;
+import dev.runbook.etcd.core.identity.ClusterId;
 import dev.runbook.etcd.core.identity.InitialCluster;
+import dev.runbook.etcd.core.wal.WriteAheadLog;
 import dev.runbook.etcd.history.shipping.ShippedCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -35,6 +38,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Three real etcd members on localhost, and the record of the writes that they have acknowledged. */
 final class LocalSite implements AutoCloseable {
@@ -49,7 +53,7 @@ final class LocalSite implements AutoCloseable {
     private final Path directory;
     private final String token;
     private final Random random;
-    private final Map<String, Node> nodes = new HashMap<>();
+    private final Map<String, Node> nodes = new ConcurrentHashMap<>();
 
     /** Starts a new cluster, from a snapshot if there is one. */
     LocalSite(
@@ -210,6 +214,42 @@ final class LocalSite implements AutoCloseable {
         } catch (NodeUnreachableException | MemberUnreachableException e) {
             throw new AssertionError(name + " does not answer", e);
         }
+    }
+
+    /** Returns the running members, on hosts without keys, runs or archives. */
+    ShippedCluster asShippedCluster(Runnable backup) {
+        return new ShippedCluster() {
+            @Override
+            public Examination examine() {
+                var names = listRunning();
+                var observed =
+                        names.stream().map(name -> observe(name, List.of())).toList();
+                return new Examination(
+                        CurrentCluster.decide(observed, List.of(), Optional.empty()),
+                        Maps.toMap(names, LocalSite.this::connect),
+                        Set.of());
+            }
+
+            @Override
+            public boolean hasChanged() {
+                return false;
+            }
+
+            @Override
+            public Optional<String> findActiveRun() {
+                return Optional.empty();
+            }
+
+            @Override
+            public void backUp() {
+                backup.run();
+            }
+
+            @Override
+            public List<WriteAheadLog> readArchive(ClusterId clusterId, long index) {
+                return List.of();
+            }
+        };
     }
 
     @Override

@@ -2,17 +2,12 @@ package dev.runbook.cli.backups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.Maps;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.LocalHostInventory;
 import dev.runbook.etcd.backup.store.directory.FileSystemBackupStore;
-import dev.runbook.etcd.cluster.lineage.CurrentCluster;
-import dev.runbook.etcd.core.identity.ClusterId;
-import dev.runbook.etcd.core.wal.WriteAheadLog;
 import dev.runbook.etcd.history.shipping.LogShipper;
-import dev.runbook.etcd.history.shipping.ShippedCluster;
 import dev.runbook.etcd.history.shipping.ShippingTarget;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -136,39 +130,7 @@ class RevertedDisksTest {
 
     /** Starts a shipper, and stops it after one round. */
     private void ship(LocalSite site, Path store) throws IOException {
-        var cluster = new ShippedCluster() {
-            @Override
-            public Examination examine() {
-                var names = site.listRunning();
-                var observed = names.stream()
-                        .map(name -> site.observe(name, List.of()))
-                        .toList();
-                return new Examination(
-                        CurrentCluster.decide(observed, List.of(), Optional.empty()),
-                        Maps.toMap(names, site::connect),
-                        Set.of());
-            }
-
-            @Override
-            public boolean hasChanged() {
-                return false;
-            }
-
-            @Override
-            public Optional<String> findActiveRun() {
-                return Optional.empty();
-            }
-
-            @Override
-            public void backUp() {
-                RevertedDisksTest.this.backUp(site, store).expect(ExitCode.DONE);
-            }
-
-            @Override
-            public List<WriteAheadLog> readArchive(ClusterId clusterId, long index) {
-                return List.of();
-            }
-        };
+        var cluster = site.asShippedCluster(() -> backUp(site, store).expect(ExitCode.DONE));
         var notes = new ArrayList<String>();
         var target = new ShippingTarget(new FileSystemBackupStore(store), List.of(), Optional.empty());
         try (var shipper = new LogShipper(cluster, target, Clock.systemUTC(), Runnable::run, notes::add)) {

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Reads what a running member has appended to its write-ahead log since the last call. Changes nothing on the host, and
@@ -28,6 +29,7 @@ public final class RemoteWalFollower {
     /** A member can apply an entry just before it writes the entry to its log. */
     private static final int ATTEMPTS = 5;
 
+    private final Node node;
     private final SegmentReader reader;
     private final String directory;
     private final long startIndex;
@@ -44,6 +46,7 @@ public final class RemoteWalFollower {
 
     /** Creates a follower that begins with the segment that should have the given entry. */
     public RemoteWalFollower(Node node, String directory, ClusterId clusterId, long startIndex) {
+        this.node = node;
         reader = new SegmentReader(node, directory);
         this.directory = directory;
         this.startIndex = startIndex;
@@ -103,11 +106,23 @@ public final class RemoteWalFollower {
 
     /** Reads to the end of the segment, or until an entry after the given one is committed. */
     private Result readSegment(long index, EntryConsumer consumer) throws IOException, NodeUnreachableException {
+        try (var stream = new SegmentStream(node, reader.resolve(segment))) {
+            return readSegment(index, consumer, stream);
+        }
+    }
+
+    private Result readSegment(long index, EntryConsumer consumer, SegmentStream stream)
+            throws IOException, NodeUnreachableException {
         long first = offset;
         long start = offset - overlap.length;
         byte[] bytes = {};
         while (true) {
-            var chunk = reader.read(segment, start + bytes.length, blocks);
+            long position = start + bytes.length;
+            // A stream needs a shell of its own, which the few entries of a usual round do not justify.
+            var streamed = position - first >= MAX_BLOCKS * BLOCK
+                    ? stream.read(position, MAX_BLOCKS * BLOCK)
+                    : Optional.<SegmentReader.Chunk>empty();
+            var chunk = streamed.isPresent() ? streamed.get() : reader.read(segment, position, blocks);
             bytes = Bytes.concat(bytes, chunk.bytes());
             if (bytes.length < overlap.length && !chunk.isLast()) {
                 continue;

@@ -79,12 +79,16 @@ final class LogAppender implements AutoCloseable {
         }
     }
 
-    /** Uploads the new entries, or a heartbeat if there are none. */
-    void publish(long revision, Instant time, List<SampledWrite> writes) throws IOException {
-        samples = writes;
+    void requireContinued() throws LogGapException {
         if (!isContinued) {
             throw new LogGapException("the shipped entry " + position.index() + " is missing");
         }
+    }
+
+    /** Uploads the new entries, or a heartbeat if there are none. */
+    void publish(long revision, Instant time, List<SampledWrite> writes) throws IOException {
+        samples = writes;
+        requireContinued();
         mergedPieces += piece == null ? 0 : 1;
         try (var writer = piece == null ? new LogPieceWriter(target, published.history(), position) : piece) {
             piece = null;

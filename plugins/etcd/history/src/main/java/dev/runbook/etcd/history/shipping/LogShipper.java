@@ -60,9 +60,6 @@ public final class LogShipper implements AutoCloseable {
     /** After a longer pause, the cluster may have been replaced, and another shipper may have gone further. */
     private static final Duration MAX_PAUSE = Duration.ofSeconds(45);
 
-    /** After this time without an answer, another member takes over. A frozen or busy one would otherwise block the round. */
-    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
-
     private static final Duration CHECK_RETRY_PAUSE = Duration.ofSeconds(30);
     private static final Duration AUDIT_RETRY_PAUSE = Duration.ofMinutes(5);
 
@@ -71,6 +68,7 @@ public final class LogShipper implements AutoCloseable {
     private final Clock clock;
     private final Executor background;
     private final Consumer<String> notes;
+    private final MemberRace race;
 
     private final BackupPacing pacing = new BackupPacing();
     private final AtomicBoolean isCheckDue = new AtomicBoolean();
@@ -109,6 +107,7 @@ public final class LogShipper implements AutoCloseable {
         this.clock = clock;
         this.background = background;
         this.notes = notes;
+        race = new MemberRace(background, ended -> runOrWarn(closeSession(ended)));
     }
 
     /**
@@ -138,8 +137,7 @@ public final class LogShipper implements AutoCloseable {
             return true;
         } catch (BackupException | DataLossException e) {
             throw e;
-        } catch (IOException | NodeUnreachableException | MemberUnreachableException e) {
-            failedHost = session == null || e instanceof BackupStoreException ? failedHost : session.host();
+        } catch (IOException e) {
             endSession();
             lastFailure = describe(e);
             note("warning: nothing is being shipped: " + lastFailure + ". Trying again.");
@@ -153,28 +151,31 @@ public final class LogShipper implements AutoCloseable {
     }
 
     /** Ships a round, and returns the session that has done so. A change of the member needs no examination, which would wait for the frozen host. */
-    private MemberSession continueSession(MemberSession current)
-            throws IOException, NodeUnreachableException, MemberUnreachableException {
-        var found = lastExamination;
-        if (found != null && !current.isResponding(RESPONSE_TIMEOUT, background)) {
-            var end = current.appender().published();
-            var others = listSources(found.answer(), end.history().clusterId());
-            others.remove(current.host());
-            try {
-                var next = openSession(found, others, end);
-                failedHost = current.host();
-                endSession();
-                session = next;
-                isCheckDue.set(true);
-                note("The member on " + current.host() + " is not responding.");
-                noteStart(next);
-                return next;
-            } catch (IOException _) {
-                // The member may only be slow. Otherwise, its round fails, and the next one examines the cluster.
-            }
+    private MemberSession continueSession(MemberSession current) throws IOException {
+        var found = Objects.requireNonNull(lastExamination);
+        var end = current.appender().published();
+        var hosts = listSources(found.answer(), end.history().clusterId());
+        hosts.remove(current.host());
+        hosts.addFirst(current.host());
+        MemberSession next;
+        try {
+            next = race.readRound(
+                    hosts, host -> host.equals(current.host()) ? current : createSession(found, host, end));
+        } catch (IOException e) {
+            // The race has retired the session.
+            session = null;
+            failedHost = current.host();
+            throw e;
         }
-        current.shipRound(/* isFirst= */ false);
-        return current;
+        session = next;
+        next.publishRound();
+        if (!next.equals(current)) {
+            failedHost = current.host();
+            isCheckDue.set(true);
+            note("The member on " + current.host() + " is busy or not responding.");
+            noteStart(next);
+        }
+        return next;
     }
 
     private Examination examine() throws IOException {
@@ -371,35 +372,23 @@ public final class LogShipper implements AutoCloseable {
 
     /** Ships a first round from the first host that continues the history. Throws {@link LogGapException} if none does. */
     private MemberSession openSession(Examination found, List<String> hosts, LogAppender.End end) throws IOException {
-        var failures = new ArrayList<String>();
-        boolean hasGap = hosts.isEmpty();
-        boolean hasDiverged = false;
-        for (var host : hosts) {
-            MemberSession opened = null;
-            try {
-                opened = new MemberSession(
-                        target, Objects.requireNonNull(found.members().get(host)), end, clock);
-                opened.shipRound(/* isFirst= */ true);
-                return opened;
-            } catch (IOException | NodeUnreachableException | MemberUnreachableException e) {
-                if (opened != null) {
-                    opened.close();
-                }
-                if (e instanceof BackupStoreException store) {
-                    throw store;
-                }
-                hasGap |= e instanceof LogGapException;
-                hasDiverged |= e instanceof LogGapException.DivergedException;
-                failures.add(host + ": " + e.getMessage());
-            }
+        if (hosts.isEmpty()) {
+            throw new LogGapException(
+                    "no member of cluster " + end.history().clusterId() + " is current and has a leader");
         }
-        var message = hosts.isEmpty()
-                ? "no member of cluster " + end.history().clusterId() + " is current and has a leader"
-                : String.join("; ", failures);
-        if (hasDiverged) {
-            throw new LogGapException.DivergedException(message);
+        var opened = race.readRound(hosts, host -> createSession(found, host, end));
+        try {
+            opened.publishRound();
+            return opened;
+        } catch (IOException e) {
+            opened.close();
+            throw e;
         }
-        throw hasGap ? new LogGapException(message) : new IOException(message);
+    }
+
+    private MemberSession createSession(Examination found, String host, LogAppender.End end)
+            throws NodeUnreachableException, MemberUnreachableException {
+        return new MemberSession(target, Objects.requireNonNull(found.members().get(host)), end, clock);
     }
 
     /** Returns the open loss of the newest backup of a cluster. */
@@ -520,15 +509,7 @@ public final class LogShipper implements AutoCloseable {
     }
 
     private void runInBackground(IORunnable task) {
-        maintenance = maintenance.thenRunAsync(
-                () -> {
-                    try {
-                        task.run();
-                    } catch (IOException e) {
-                        note("warning: " + describe(e) + ".");
-                    }
-                },
-                background);
+        maintenance = maintenance.thenRunAsync(() -> runOrWarn(task), background);
     }
 
     /** Checks that the right cluster is being shipped, and that the store can restore what has been shipped. */
@@ -600,12 +581,22 @@ public final class LogShipper implements AutoCloseable {
         var ended = session;
         session = null;
         if (ended != null) {
-            runInBackground(ended.appender().takeMergedPiece());
-            try {
-                ended.close();
-            } catch (IOException e) {
-                note("warning: " + describe(e) + ".");
-            }
+            runInBackground(closeSession(ended));
+        }
+    }
+
+    /** Returns the upload of the session's hourly piece. */
+    private IORunnable closeSession(MemberSession ended) {
+        var upload = ended.appender().takeMergedPiece();
+        runOrWarn(ended::close);
+        return upload;
+    }
+
+    private void runOrWarn(IORunnable task) {
+        try {
+            task.run();
+        } catch (IOException e) {
+            note("warning: " + describe(e) + ".");
         }
     }
 

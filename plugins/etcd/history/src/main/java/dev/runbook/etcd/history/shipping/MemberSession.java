@@ -5,14 +5,16 @@ import dev.runbook.etcd.cluster.client.EtcdMemberClient;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
 import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
 import dev.runbook.etcd.cluster.wal.RemoteWalFollower;
+import dev.runbook.etcd.core.copies.SampledWrite;
 import dev.runbook.etcd.core.identity.ClusterId;
 import dev.runbook.etcd.core.wal.LogGapException;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.apache.commons.io.function.IORunnable;
 
 /** Ships the log of one member, until anything fails. */
 final class MemberSession implements AutoCloseable {
@@ -28,6 +30,12 @@ final class MemberSession implements AutoCloseable {
     private final EtcdMemberClient client;
     private final RecentWrites recentWrites = new RecentWrites();
     private boolean hasMemberChange;
+    private boolean isFirstRound = true;
+
+    /** What the last round has read, if that is worth a piece. */
+    private Optional<Unpublished> unpublished = Optional.empty();
+
+    private record Unpublished(long revision, Instant time, List<SampledWrite> writes) {}
 
     MemberSession(ShippingTarget target, ShippedCluster.Member member, LogAppender.End end, Clock clock)
             throws NodeUnreachableException, MemberUnreachableException {
@@ -57,27 +65,16 @@ final class MemberSession implements AutoCloseable {
         return result;
     }
 
-    /** Returns whether the member applies the acknowledged writes in time. It does not while it computes a KV hash. */
-    boolean isResponding(Duration timeout, Executor executor) {
-        return CompletableFuture.supplyAsync(this::hasAcknowledgedWrites, executor)
-                .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
-                .join();
-    }
-
-    private boolean hasAcknowledgedWrites() {
-        try {
-            awaitAcknowledgedWrites(/* mayRetry= */ true);
-            return true;
-        } catch (MemberUnreachableException _) {
-            return false;
-        }
-    }
-
-    /** Ships every write that was acknowledged before this call. */
-    void shipRound(boolean isFirst) throws IOException, NodeUnreachableException, MemberUnreachableException {
+    /**
+     * Reads every write that was acknowledged before this call.
+     *
+     * @param onProgress is called after the status and before each entry, and may end the round by throwing
+     */
+    void readRound(IORunnable onProgress) throws IOException, NodeUnreachableException, MemberUnreachableException {
         var time = clock.instant();
         awaitAcknowledgedWrites(/* mayRetry= */ true);
         var status = client.readStatus();
+        onProgress.run();
         var published = appender.published();
         if (!ClusterId.parse(status.clusterId()).equals(published.history().clusterId())) {
             throw new LogGapException("the member belongs to another cluster");
@@ -87,19 +84,30 @@ final class MemberSession implements AutoCloseable {
                     + published.position().index());
         }
         boolean hasLaterEntries = follower.readTo(status, entry -> {
+            onProgress.run();
             appender.append(entry);
             recentWrites.add(entry);
             hasMemberChange |= entry.isConfigurationChange();
         });
-        if (isFirst
+        appender.requireContinued();
+        if (isFirstRound
                 || appender.hasNewEntries()
                 || Duration.between(published.time(), time).abs().compareTo(HEARTBEAT_INTERVAL) >= 0) {
             // etcd raises its revision just before its applied index, so the revision may be that of the next entry.
             boolean mayBeAhead = hasLaterEntries && appender.lastIndex() == status.raftAppliedIndex();
             long revision = status.revision() - (mayBeAhead ? 1 : 0);
             // The first round has read the segment from its start, and its piece must keep the earlier samples.
-            long previous = isFirst ? 0 : published.revision();
-            appender.publish(revision, time, recentWrites.sample(client, previous, revision));
+            long previous = isFirstRound ? 0 : published.revision();
+            unpublished = Optional.of(new Unpublished(revision, time, recentWrites.sample(client, previous, revision)));
+        }
+        isFirstRound = false;
+    }
+
+    /** Uploads what {@link #readRound} has read. Needs nothing from the member. */
+    void publishRound() throws IOException {
+        if (unpublished.orElse(null) instanceof Unpublished(var revision, var time, var writes)) {
+            unpublished = Optional.empty();
+            appender.publish(revision, time, writes);
         }
     }
 
