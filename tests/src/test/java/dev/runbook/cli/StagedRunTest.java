@@ -232,21 +232,28 @@ class StagedRunTest {
 
     @Test
     void neverWritesMaskInPlaceOfSecret() throws IOException {
-        writeTasks("""
+        var secret = """
     - {shell: echo zq-$((6 * 7)), register: hidden, no_log: true, changed_when: false}
     - copy: {dest: /var/lib/key, content: "{{ hidden.stdout }}"}
     - {command: cat /var/lib/key, register: masked, changed_when: false}
-    - {copy: {dest: /var/lib/wrong, content: "{{ masked.stdout | b64encode }}"}, ignore_errors: true}
-    - {copy: {dest: /var/lib/wrong, content: "{{ item }}"}, loop: "{{ masked.stdout_lines }}", ignore_errors: true}
+    """;
+        for (var use : new String[] {
+            "content: '{{ masked.stdout | b64encode }}'}", "content: '{{ item }}'}, loop: '{{ masked.stdout_lines }}'"
+        }) {
+            writeTasks(secret + "- {ignore_errors: true, copy: {dest: /var/lib/wrong, " + use + "}\n");
+
+            assertThat(runPlaybook("apply", "-y").expect(ExitCode.ROLLED_BACK).toString())
+                    .contains("a secret is masked", "set `no_log: true`")
+                    .doesNotContain("zq-42", "TASK [copy]  changed: a  (" + directory.resolve("site.yml") + ":6)");
+        }
+        writeTasks(secret + """
     - {command: cat /var/lib/key, register: real, no_log: true, changed_when: false}
     - copy: {dest: /var/lib/right, content: "{{ real.stdout }}"}
     - {command: "echo ********", register: banner, changed_when: false}
     - copy: {dest: /var/lib/banner, content: "{{ banner.stdout }}"}
     """);
 
-        assertThat(runPlaybook("apply", "-y").expect(ExitCode.DONE).toString())
-                .contains("a secret is masked", "set `no_log: true`")
-                .doesNotContain("zq-42");
+        assertThat(runPlaybook("apply", "-y").expect(ExitCode.DONE).toString()).doesNotContain("zq-42");
         assertThat(directory.resolve("disk/wrong")).doesNotExist();
         assertThat(directory.resolve("disk/right")).hasContent("zq-42");
         assertThat(directory.resolve("disk/banner")).hasContent("********");

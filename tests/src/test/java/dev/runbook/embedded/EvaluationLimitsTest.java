@@ -67,7 +67,9 @@ class EvaluationLimitsTest extends LocalShellsTestBase {
     @Test
     void rejectsEditWhoseRegularExpressionOverflowsStack() throws Exception {
         Files.writeString(directory.resolve("file"), "ab".repeat(30_000));
-        var step = "steps: [{lineinfile: {path: DIR/file, regexp: '^(((a)|(bc?)))*$', line: x}}]";
+        // Each group takes two frames for each character.
+        var group = "(".repeat(200) + "a|bc?" + ")".repeat(200);
+        var step = "steps: [{lineinfile: {path: DIR/file, regexp: '^" + group + "*$', line: x}}]";
 
         assertRejected(NEVER, step, "evaluation-limit", "runbook.yml:2:", "repeats too often");
     }
