@@ -10,18 +10,24 @@ import java.util.stream.Stream;
 
 /** The library of shell functions that the generated scripts call. It is sent to every remote shell at startup. */
 public final class ShellLibrary {
-    private static final String FUNCTIONS = Stream.of(
-                    "core.sh",
-                    "session.sh",
-                    "batch.sh",
-                    "lock.sh",
+    /** The functions of a shell that only transfers files. They are less than a third of the library. */
+    private static final String TRANSFER_FUNCTIONS = loadScripts(
+            "core.sh",
+            "session.sh",
+            "batch.sh",
+            "lock.sh",
+            "entries.sh",
+            "files.sh",
+            "labels.sh",
+            "transfer.sh",
+            "download.sh");
+
+    private static final String FUNCTIONS = TRANSFER_FUNCTIONS
+            + loadScripts(
                     "commands.sh",
                     "results.sh",
                     "journal.sh",
                     "cleanup.sh",
-                    "entries.sh",
-                    "files.sh",
-                    "labels.sh",
                     "path-records.sh",
                     "path-holdings.sh",
                     "path-staging.sh",
@@ -36,15 +42,11 @@ public final class ShellLibrary {
                     "contents.sh",
                     "trees.sh",
                     "archives.sh",
-                    "transfer.sh",
-                    "download.sh",
                     "services.sh",
                     "reboot.sh",
                     "probes.sh",
                     "queries.sh",
-                    "plugins.sh")
-            .map(ShellLibrary::loadScript)
-            .collect(Collectors.joining("\n"));
+                    "plugins.sh");
     private static final String START = loadScript("init.sh");
 
     private static final String SUPERVISOR = loadScript("supervisor.sh");
@@ -62,10 +64,19 @@ public final class ShellLibrary {
 
     /** Returns an initialization script that also calls the given functions of {@code session.sh}. */
     public static String buildInitScript(ShellSettings settings, List<String> reports) {
+        return buildInitScript(FUNCTIONS, settings, reports);
+    }
+
+    /** Like {@link #buildInitScript(ShellSettings, List)}, for a shell that runs no action and no script of a plugin. */
+    public static String buildTransferInitScript(ShellSettings settings, List<String> reports) {
+        return buildInitScript(TRANSFER_FUNCTIONS, settings, reports);
+    }
+
+    private static String buildInitScript(String functions, ShellSettings settings, List<String> reports) {
         var tools = String.join(":", settings.toolDirectories());
         return String.join(
                 "\n",
-                FUNCTIONS,
+                functions,
                 "rb_root=" + ShellQuoter.quote(settings.runDirectory()),
                 "rb_lock_name=" + ShellQuoter.quote(settings.lockName()),
                 "rb_output_limit=" + CommandResult.MAX_STDOUT_BYTES,
@@ -93,6 +104,10 @@ public final class ShellLibrary {
                 .map(values)
                 .flatMap(List::stream)
                 .collect(Collectors.joining("\n")));
+    }
+
+    private static String loadScripts(String... names) {
+        return Stream.of(names).map(ShellLibrary::loadScript).collect(Collectors.joining());
     }
 
     /** Reads a script without its comment lines and indentation, which are a third of its size. Directives for ShellCheck stay. */

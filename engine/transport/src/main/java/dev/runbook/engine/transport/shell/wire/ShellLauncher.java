@@ -32,7 +32,9 @@ public record ShellLauncher(String host, String login, PrivilegeEscalation becom
         if (!bulk && transport.findCredentials().isPresent()) {
             reports.add("rb_report_logind_settings");
         }
-        var script = ShellLibrary.buildInitScript(settings, reports);
+        var script = bulk
+                ? ShellLibrary.buildTransferInitScript(settings, reports)
+                : ShellLibrary.buildInitScript(settings, reports);
         return launch(transport, bulk, (shell, deadline) -> prepare(shell, script, deadline));
     }
 
