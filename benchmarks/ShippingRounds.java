@@ -40,6 +40,7 @@ void main(String[] arguments) throws Exception {
     try (var cluster = new InventoryCluster(
                     ShippingLoop.openHosts(new CliHostConnector(connections), hosts),
                     () -> { throw new IOException("no backup is expected"); },
+                    List.of(),
                     target,
                     Clock.systemUTC());
             var shipper = new LogShipper(

@@ -2,6 +2,7 @@ package dev.runbook.cli.backups;
 
 import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.inventory.AbstractBackupReadingCommand;
+import dev.runbook.cli.options.SettingsOption;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
@@ -10,6 +11,7 @@ import dev.runbook.etcd.backup.catalog.BackupLocation.BackupSelector.BackupNameS
 import dev.runbook.etcd.history.select.BackupLosses;
 import java.io.IOException;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -24,6 +26,9 @@ final class BackupAcceptCommand extends AbstractBackupReadingCommand {
             paramLabel = "BACKUP",
             description = "The cluster's directory in the store, followed by the name of the backup with the new data.")
     String text = "";
+
+    @Mixin
+    SettingsOption inventory = new SettingsOption();
 
     BackupAcceptCommand(CommandEnvironment environment) {
         super(environment);

@@ -9,6 +9,7 @@ import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.formats.text.ByteSizeFormatter;
 import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.etcd.backup.BackupName;
+import dev.runbook.etcd.backup.LossReport;
 import dev.runbook.etcd.backup.catalog.Backup;
 import dev.runbook.etcd.backup.catalog.BackupException;
 import dev.runbook.etcd.backup.catalog.BackupJsonOutput;
@@ -140,8 +141,7 @@ final class BackupCopyCommand extends AbstractBackupReadingCommand {
         return "runbook: " + backup.name().baseName() + " was not copied, because it lacks writes of "
                 + earlier.name().baseName()
                 + ", and would become `latest` without that backup. To accept that loss, run "
-                + SuggestedCommand.of("backups", "accept", backup.formatLocationIn(source.urlWithOptions()))
-                        .inBackticks()
+                + LossReport.suggestAcceptance(backup.formatLocationIn(source.urlWithOptions()))
                 + ", and copy again";
     }
 

@@ -83,7 +83,11 @@ public record ShippingLoop(
         try (var store = new BackupStoreConnector(new BackupKeyOptions(), connections).openStore(url)) {
             var target = new ShippingTarget(store, recipients, signer);
             try (var cluster = new InventoryCluster(
-                            openHosts(connector, selected.get()), planner, target, environment.clock());
+                            openHosts(connector, selected.get()),
+                            planner,
+                            settings.list(Setting.INCLUDE),
+                            target,
+                            environment.clock());
                     var shipper =
                             new LogShipper(cluster, target, environment.clock(), background, terminal::printNote)) {
                 var pause = Duration.ZERO;

@@ -66,12 +66,9 @@ record InstallRunbook(ServiceLayout layout, List<ServiceFile> files, Optional<Pa
             steps.add("name: Write %1$s\n    copy: {dest: %1$s, owner: %2$s, mode: '%3$s', content: %4$s}"
                     .formatted(file.path(), file.owner(), file.isSecret() ? "0600" : "0644", content));
         }
-        steps.add("name: Start the service\n    service: {name: " + layout.name() + ".service, enabled: true, state: "
-                + (files.getLast().isInstalled()
-                                && storeDirectory.filter(Files::notExists).isEmpty()
-                        ? "started"
-                        : "restarted")
-                + "}");
+        // With unchanged files, the service is not ready, and may hang. systemd kills such a process after 90 s.
+        steps.add("name: Start the service\n    timeout: 5m\n    service: {name: " + layout.name()
+                + ".service, enabled: true, state: restarted}");
         steps.add("name: Wait for the first backup and the log\n    timeout: 2h\n    command: {read_only: true, argv: "
                 + formatWords(List.of(
                         "sh",

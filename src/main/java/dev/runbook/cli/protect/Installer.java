@@ -145,13 +145,15 @@ record Installer(Terminal terminal, BackupStoreConnector stores, List<Path> inve
         return Optional.empty();
     }
 
-    private static boolean isInstalled(ServiceLayout layout, List<ServiceFile> files) throws IOException {
+    private boolean isInstalled(ServiceLayout layout, List<ServiceFile> files) throws IOException {
         for (var file : files) {
             if (!file.isInstalled()) {
                 return false;
             }
         }
-        return Files.exists(layout.runtimeDirectory().resolve(ServiceLayout.READY))
+        return ServiceLayout.isReady(
+                        layout.runtimeDirectory(),
+                        terminal.environment().clock().instant())
                 && Files.exists(layout.unitFile()
                         .resolveSibling("multi-user.target.wants")
                         .resolve(layout.unitFile().getFileName()));

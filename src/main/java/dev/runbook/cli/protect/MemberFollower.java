@@ -67,6 +67,7 @@ final class MemberFollower {
     private final SequencedSet<String> etcdHosts = new LinkedHashSet<>();
     private boolean hasSecrets;
     private volatile List<Path> inventories;
+    private volatile Set<String> droppedHosts = Set.of();
 
     MemberFollower(
             Terminal terminal,
@@ -85,6 +86,11 @@ final class MemberFollower {
     /** Returns the inventories for a backup or a drill. */
     List<Path> listInventories() {
         return inventories;
+    }
+
+    /** Returns false for the host of a removed member. */
+    boolean isUsed(String host) {
+        return !droppedHosts.contains(host);
     }
 
     /** Adds and drops hosts, and returns what the operator should know. */
@@ -268,6 +274,7 @@ final class MemberFollower {
                             .collect(Collectors.joining()));
         }
         inventories = selected;
+        droppedHosts = Set.copyOf(Sets.difference(variables.keySet(), used));
         return Optional.of("the inventory, which a restore uses, " + String.join(" and ", differences))
                 .filter(_ -> !differences.isEmpty());
     }

@@ -1,5 +1,7 @@
 package dev.runbook.cli.protect;
 
+import com.google.common.base.Joiner;
+import com.google.common.collect.Sets;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.cli.backups.ShippingLoop;
 import dev.runbook.cli.inventory.BackupStoreConnector;
@@ -10,6 +12,7 @@ import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.formats.io.DurableFile;
 import dev.runbook.etcd.backup.BackupName;
 import dev.runbook.etcd.backup.catalog.BackupException;
+import dev.runbook.etcd.cluster.lineage.CurrentCluster;
 import dev.runbook.etcd.history.protection.Duty;
 import dev.runbook.etcd.history.protection.ProtectionSettings;
 import dev.runbook.etcd.history.protection.ProtectionStatus;
@@ -17,6 +20,7 @@ import dev.runbook.etcd.history.protection.ServiceLayout;
 import dev.runbook.etcd.history.protection.Setting;
 import dev.runbook.etcd.history.protection.StoreSummary;
 import dev.runbook.etcd.history.protection.VerdictFormatter;
+import dev.runbook.etcd.history.select.ServiceFindings.Kind;
 import dev.runbook.etcd.history.shipping.BackupNeed;
 import dev.runbook.etcd.history.shipping.DataLossException;
 import dev.runbook.etcd.history.shipping.InventoryCluster;
@@ -26,12 +30,15 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +46,9 @@ import org.jspecify.annotations.Nullable;
 /** The shipper with the other routine duties. Each round starts the work that is due, and waits for none of it. */
 final class ProtectionService implements ShippingLoop.Round, AutoCloseable {
     private static final Duration VERDICT_INTERVAL = Duration.ofMinutes(1);
+
+    /** Reports a revoked key within five minutes, and stays below the five denials in ten minutes at which fail2ban blocks an address. */
+    private static final Duration LOGIN_INTERVAL = Duration.ofSeconds(160);
 
     private record Attempt(Instant start, int failures) {}
 
@@ -54,12 +64,17 @@ final class ProtectionService implements ShippingLoop.Round, AutoCloseable {
     private final Map<Duty, Attempt> lastAttempts = new ConcurrentHashMap<>();
     private final AtomicReference<@Nullable Thread> cancellableDrill = new AtomicReference<>();
     private volatile Instant lastVerdictTime = Instant.EPOCH;
+    private final Instant started;
+    private Instant lastLoginTime = Instant.EPOCH;
+    private volatile Instant lastReadyTime = Instant.EPOCH;
     private volatile boolean isShipping;
+    private volatile boolean hasCheckedLogins;
     private String lastVerdict = "";
 
     ProtectionService(Terminal terminal, BackupStoreConnector stores, List<Path> inventories) throws IOException {
         this.terminal = terminal;
         this.stores = stores;
+        started = now();
         settings = stores.keys().declared();
         store = settings.findStore().orElseThrow();
         var directory =
@@ -93,11 +108,22 @@ final class ProtectionService implements ShippingLoop.Round, AutoCloseable {
     public boolean run(LogShipper shipper, InventoryCluster cluster) throws IOException {
         var failure = ship(shipper);
         isShipping = failure.isEmpty();
-        if (!isShipping) {
-            Files.deleteIfExists(runtimeDirectory.resolve(ServiceLayout.READY));
-        }
         if (workers.record(Task.SHIPPING, failure)) {
             lastVerdictTime = Instant.EPOCH;
+        }
+        if (workers.record(Task.AUDIT, shipper.findAuditFailure())) {
+            lastVerdictTime = Instant.EPOCH;
+        }
+        // A verdict that hangs ends the readiness too.
+        if (isShipping && !hasPassed(lastReadyTime, VERDICT_INTERVAL.multipliedBy(3))) {
+            var ready = Files.write(runtimeDirectory.resolve(ServiceLayout.READY), new byte[0]);
+            Files.setLastModifiedTime(ready, FileTime.from(now()));
+        } else {
+            Files.deleteIfExists(runtimeDirectory.resolve(ServiceLayout.READY));
+        }
+        if (hasPassed(lastLoginTime, LOGIN_INTERVAL)) {
+            lastLoginTime = now();
+            workers.start(Task.LOGIN_CHECK, () -> checkLogins(cluster));
         }
         if (hasPassed(lastVerdictTime, VERDICT_INTERVAL) && !workers.isRunning(Task.VERDICT)) {
             lastVerdictTime = now();
@@ -145,6 +171,55 @@ final class ProtectionService implements ShippingLoop.Round, AutoCloseable {
         }
     }
 
+    private void checkLogins(InventoryCluster cluster) {
+        boolean hadFailed = workers.hasFailed(Task.LOGIN);
+        var failure = workers.attempt(Task.LOGIN, () -> {
+            var refusals = cluster.findRefusedLogins(members::isUsed);
+            if (!refusals.isEmpty()) {
+                throw new IOException(
+                        Joiner.on("; ").withKeyValueSeparator(": ").join(refusals));
+            }
+        });
+        boolean isNews = !hasCheckedLogins || failure.isPresent() != hadFailed;
+        hasCheckedLogins = true;
+        if (isNews) {
+            lastVerdictTime = Instant.EPOCH;
+        }
+    }
+
+    private boolean isResponsibleFor(StoreSummary summary) {
+        return isShipping || !summary.mayBelongToOtherService(now());
+    }
+
+    /** Omits a finding whose state this process does not know yet, because a restart cures nothing. */
+    private Map<Kind, Boolean> listFindings(StoreSummary summary, LogShipper shipper, InventoryCluster cluster) {
+        var states = new EnumMap<Kind, Boolean>(Kind.class);
+        if (!isResponsibleFor(summary)) {
+            return states;
+        }
+        boolean isRefused = workers.hasFailed(Task.LOGIN);
+        if (isRefused || hasCheckedLogins) {
+            states.put(Kind.LOGIN, isRefused);
+        }
+        if (shipper.hasAudited()) {
+            states.put(Kind.AUDIT, shipper.findAuditFailure().isPresent());
+        }
+        boolean needsBackup =
+                findBackupNeed(summary, cluster.findLastFacts().findCurrent()).isPresent();
+        if (!needsBackup || shipper.hasFailingBackups()) {
+            states.put(Kind.BACKUP, needsBackup);
+        }
+        boolean needsVerification = Duty.VERIFICATION.isDue(summary, settings, now());
+        if (!needsVerification || workers.hasFailed(Task.VERIFICATION)) {
+            states.put(Kind.VERIFICATION, needsVerification);
+        }
+        return states;
+    }
+
+    private Optional<BackupNeed> findBackupNeed(StoreSummary summary, CurrentCluster answer) {
+        return Duty.findBackupNeed(summary, answer.current(), settings, started, now());
+    }
+
     private ProtectionStatus readStatus() throws IOException {
         try (var source = stores.openSource(store, now())) {
             return ProtectionStatus.read(source, metadata, settings);
@@ -152,7 +227,17 @@ final class ProtectionService implements ShippingLoop.Round, AutoCloseable {
     }
 
     private void judge(LogShipper shipper, InventoryCluster cluster) throws IOException {
-        var status = readStatus();
+        var failure = new AtomicReference<>(Optional.<String>empty());
+        ProtectionStatus status;
+        try (var source = stores.openSource(store, now())) {
+            status = ProtectionStatus.recordAndRead(
+                    source,
+                    metadata,
+                    settings,
+                    summary -> listFindings(summary, shipper, cluster),
+                    e -> failure.set(Optional.of(String.valueOf(e.getMessage()))));
+        }
+        var _ = workers.record(Task.RECORDING, failure.get());
         var verdict = new VerdictFormatter(status.verdict(), store).describe();
         if (!verdict.equals(lastVerdict)) {
             lastVerdict = verdict;
@@ -164,24 +249,32 @@ final class ProtectionService implements ShippingLoop.Round, AutoCloseable {
                 () -> AtomicFile.writePublic(metrics, ProtectionStatus.renderMetrics(List.of(status), now())));
         var heartbeat =
                 settings.find(Setting.HEARTBEAT).or(() -> terminal.environment().findVariable(Heartbeat.VARIABLE));
-        if (isShipping && status.verdict().risk().isEmpty() && heartbeat.isPresent()) {
+        if (isShipping
+                && !workers.hasFailed(Task.RECORDING)
+                && status.verdict().risk().isEmpty()
+                && heartbeat.isPresent()) {
             workers.start(
                     Task.HEARTBEAT,
                     () -> Heartbeat.send(heartbeat.get(), terminal.environment().variables()));
         }
-        startDueWork(status.verdict().store(), shipper, cluster);
+        if (isResponsibleFor(status.verdict().store())) {
+            startDueWork(status.verdict().store(), shipper, cluster);
+        }
     }
 
-    private void startDueWork(StoreSummary summary, LogShipper shipper, InventoryCluster cluster) throws IOException {
+    private void startDueWork(StoreSummary summary, LogShipper shipper, InventoryCluster cluster) {
         var now = now();
-        var need = Duty.findBackupNeed(
-                summary, cluster.findLastFacts().findCurrent().current(), settings, now);
+        var need = findBackupNeed(summary, cluster.findLastFacts().findCurrent());
         if (need.isPresent()) {
             start(Duty.BACKUP, () -> backUp(need.get(), shipper, cluster));
         } else if (isShipping) {
             // The shipper may have taken the backup at which this duty has failed.
             var _ = workers.record(Task.BACKUP, Optional.empty());
-            Files.write(runtimeDirectory.resolve(ServiceLayout.READY), new byte[0]);
+        }
+        if (!Sets.difference(summary.findings(), Set.of(Kind.VERIFICATION)).isEmpty()) {
+            lastReadyTime = Instant.EPOCH;
+        } else if (isShipping && (need.isEmpty() || lastReadyTime.isAfter(Instant.EPOCH))) {
+            lastReadyTime = now;
         }
         if (summary.gap().isPresent()) {
             shipper.requestCheck();
@@ -225,8 +318,8 @@ final class ProtectionService implements ShippingLoop.Round, AutoCloseable {
     private void backUp(BackupNeed need, LogShipper shipper, InventoryCluster cluster) throws IOException {
         // The backup must have the files of a new member.
         var _ = workers.attempt(Task.MEMBERS, () -> checkMembers(cluster));
-        shipper.takeBackup(
-                need, answer -> Duty.findBackupNeed(readStatus().verdict().store(), answer.current(), settings, now()));
+        shipper.takeBackup(need, answer -> findBackupNeed(readStatus().verdict().store(), answer));
+        var _ = workers.record(Task.VERIFICATION, Optional.empty());
         lastAttempts.remove(Duty.VERIFICATION);
     }
 

@@ -10,10 +10,14 @@ enum Task {
     VERIFICATION("verification"),
     DRILL("drill"),
     PRUNING("pruning"),
+    AUDIT("audit of the log"),
+    LOGIN("login"),
+    RECORDING("recording of a finding"),
     MEMBERS("check of the members"),
     METRICS("update of the metrics"),
     HEARTBEAT("heartbeat"),
     DRILL_REMOVAL("removal of a drill"),
+    LOGIN_CHECK("check of the logins"),
     RUN_CHECK("check for other runs"),
     RUN_WATCH("watch for other runs");
 
@@ -38,6 +42,11 @@ enum Task {
 
     /** Returns whether a failure keeps the service from storing a backup and the log. A drill on a host that is gone does not. */
     boolean isNeededToStart() {
-        return this == SHIPPING || this == VERDICT || this == BACKUP;
+        return this == SHIPPING
+                || this == VERDICT
+                || this == BACKUP
+                || this == LOGIN
+                || this == AUDIT
+                || this == RECORDING;
     }
 }

@@ -36,6 +36,10 @@ final class Workers implements AutoCloseable {
         return thread != null && thread.isAlive();
     }
 
+    synchronized boolean hasFailed(Task task) {
+        return problems.containsKey(task);
+    }
+
     /** Starts the work unless the task is running. */
     synchronized void start(Task task, Work work) {
         if (!isRunning(task)) {

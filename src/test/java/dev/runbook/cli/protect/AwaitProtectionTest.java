@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,5 +54,25 @@ class AwaitProtectionTest {
 
         assertThat(outcome.status()).isEqualTo(1);
         assertThat(outcome.errors()).isEqualTo("the backup has failed: a host is gone\n");
+    }
+
+    @Test
+    void findsServiceThatHasStoppedRenewingItsReadiness() throws IOException {
+        var now = Instant.now();
+        assertThat(ServiceLayout.isReady(directory, now)).isFalse();
+
+        Files.createFile(directory.resolve(ServiceLayout.READY));
+
+        assertThat(ServiceLayout.isReady(directory, now)).isTrue();
+        assertThat(ServiceLayout.isReady(directory, now.plusSeconds(60))).isFalse();
+    }
+
+    @Test
+    void restartsServiceWhoseFilesAreUnchanged() throws IOException {
+        var unit = ServiceFile.ofText(Files.writeString(directory.resolve("unit"), "text\n"), "text");
+
+        assertThat(unit.isInstalled()).isTrue();
+        assertThat(new InstallRunbook(new ServiceLayout("prod"), List.of(unit), Optional.empty(), SCRIPT).render())
+                .contains("state: restarted");
     }
 }

@@ -3,6 +3,7 @@ package dev.runbook.etcd.backup;
 import dev.runbook.api.model.StoredName;
 import dev.runbook.etcd.core.copies.DataFingerprint;
 import dev.runbook.etcd.core.copies.SampledWrite;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -160,6 +161,11 @@ public record BackupManifest(
     public record Files(String host, String profile, SortedMap<String, String> files) implements BackupContent {
         public Files {
             files = new TreeMap<>(files);
+        }
+
+        /** Returns whether the archive has a file at the given path, or below it. */
+        public boolean hasPath(String path) {
+            return files.keySet().stream().anyMatch(file -> Path.of(file).startsWith(path));
         }
     }
 

@@ -57,9 +57,15 @@ public record LossReport(
             }
         }
         lines.add((successor.isPresent() ? "to make this site the current one, run " : "to keep the new data, run ")
-                + SuggestedCommand.of("backups", "accept", BackupName.resolveInStore(store, backup))
-                        .inBackticks());
+                + suggestAcceptance(BackupName.resolveInStore(store, backup)));
         return lines;
+    }
+
+    /** Returns the command that accepts a backup, in backticks. An inventory may supply the credentials of the store. */
+    public static String suggestAcceptance(String location) {
+        return SuggestedCommand.of("backups", "accept", location)
+                .withInventories(SuggestedCommand.Invocation.current().inventories())
+                .inBackticks();
     }
 
     /** Returns the description, followed by an indented line for each choice. */

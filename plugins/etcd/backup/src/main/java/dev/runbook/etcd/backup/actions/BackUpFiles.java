@@ -50,8 +50,9 @@ public record BackUpFiles(
      * that backup are saved if they still exist, and the files that it lacks are not required.
      *
      * @param earlier the host files in the store, newest first
+     * @param included the paths that the operator has asked for, which stay required
      */
-    public BackUpFiles withFilesOf(List<BackupManifest.Files> earlier) {
+    public BackUpFiles withFilesOf(List<BackupManifest.Files> earlier, List<String> included) {
         var saved = earlier.stream()
                 .filter(files -> files.profile().equals(profile))
                 .min(Comparator.comparing(files -> !files.host().equals(target.part())))
@@ -63,7 +64,8 @@ public record BackUpFiles(
         var required = new ArrayList<String>();
         var others = new ArrayList<>(optional);
         for (var path : paths) {
-            (saved.stream().anyMatch(file -> isWithin(file, path)) ? required : others).add(path);
+            (included.contains(path) || saved.stream().anyMatch(file -> isWithin(file, path)) ? required : others)
+                    .add(path);
         }
         for (var file : saved) {
             if (Stream.concat(paths.stream(), optional.stream()).noneMatch(path -> isWithin(file, path))) {

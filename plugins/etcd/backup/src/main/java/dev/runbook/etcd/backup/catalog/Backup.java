@@ -77,10 +77,21 @@ public record Backup(
         return objects.stream().mapToLong(StoredObject::size).sum();
     }
 
-    /** A failed drill does not count, because its host may be the cause, and the backup may still be the best one. */
+    /**
+     * Returns the check that decides whether the backup is intact. A failed drill does not count, because its host may be the
+     * cause, and the backup may still be the best one. A drill reads no host files, so it cannot outweigh a failed verification.
+     */
     public Optional<BackupCheckResult> lastCheck() {
+        return findLastVerification()
+                .filter(check -> !check.passed())
+                .or(() -> checks.reversed().stream()
+                        .filter(BackupCheckResult::passed)
+                        .findFirst());
+    }
+
+    public Optional<BackupCheckResult> findLastVerification() {
         return checks.reversed().stream()
-                .filter(check -> check.passed() || check.kind() != BackupCheckResult.CheckLevel.DRILLED)
+                .filter(check -> check.kind() == BackupCheckResult.CheckLevel.VERIFIED)
                 .findFirst();
     }
 

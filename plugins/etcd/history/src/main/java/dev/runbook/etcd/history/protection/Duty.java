@@ -11,6 +11,7 @@ import dev.runbook.etcd.history.shipping.BackupNeed;
 import dev.runbook.etcd.history.store.StoredLog;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -41,11 +42,12 @@ public enum Duty {
                 .filter(base -> settings.find(Setting.IDENTITY).isPresent() && hasAllRecipients(base, settings));
         return switch (this) {
             case BACKUP ->
-                findBackupNeed(store, Optional.empty(), settings, now).isPresent();
+                findBackupNeed(store, Optional.empty(), settings, Instant.EPOCH, now)
+                        .isPresent();
             case VERIFICATION ->
                 readable.isPresent()
                         && ProtectionVerdict.isOlder(
-                                readable.flatMap(Backup::lastCheck).map(BackupCheckResult::at),
+                                readable.flatMap(Backup::findLastVerification).map(BackupCheckResult::at),
                                 StoredLog.AUDIT_INTERVAL,
                                 now);
             case DRILL ->
@@ -65,9 +67,17 @@ public enum Duty {
         return StoreSummary.listRecipients(backup).containsAll(settings.list(Setting.ENCRYPT_TO));
     }
 
-    /** Returns why the service needs a backup. The shipper has further reasons of its own, such as a restore or a gap. */
+    /**
+     * Returns why the service needs a backup. The shipper has further reasons of its own, such as a restore or a gap.
+     *
+     * @param started when the service has read its settings
+     */
     public static Optional<BackupNeed> findBackupNeed(
-            StoreSummary store, Optional<ClusterSide> current, ProtectionSettings settings, Instant now) {
+            StoreSummary store,
+            Optional<ClusterSide> current,
+            ProtectionSettings settings,
+            Instant started,
+            Instant now) {
         var newest = store.newest();
         if (ProtectionVerdict.isOlder(
                 newest.map(backup -> backup.name().taken()), settings.getDuration(Setting.BACKUP_INTERVAL), now)) {
@@ -79,6 +89,14 @@ public enum Duty {
         if (!hasAllRecipients(newest.get(), settings)) {
             return Optional.of(new BackupNeed(
                     BackupNeed.Kind.NEW_SETTINGS_OR_MEMBERS, "the newest backup is encrypted to other keys"));
+        }
+        // A manifest does not list an empty directory, so a later backup may still seem to lack that path.
+        if (newest.get().name().taken().isBefore(started.truncatedTo(ChronoUnit.SECONDS))
+                && newest.get().listHostFiles().stream()
+                        .anyMatch(files ->
+                                !settings.list(Setting.INCLUDE).stream().allMatch(files::hasPath))) {
+            return Optional.of(new BackupNeed(
+                    BackupNeed.Kind.NEW_SETTINGS_OR_MEMBERS, "the newest backup lacks a path of `include`"));
         }
         // After a restore, the cluster has another ID, and the shipper takes the backup that begins its log.
         return current.filter(side -> side.hasLeader()

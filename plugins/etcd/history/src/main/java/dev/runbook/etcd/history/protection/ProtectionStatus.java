@@ -7,15 +7,21 @@ import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.history.metrics.BackupMetrics;
 import dev.runbook.etcd.history.select.ClusterBackups;
 import dev.runbook.etcd.history.select.RecoverablePoints;
+import dev.runbook.etcd.history.select.ServiceFindings;
 import dev.runbook.etcd.history.store.BackupAccess;
 import dev.runbook.etcd.history.store.MetadataCache;
 import dev.runbook.etcd.history.store.StoreSource;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** One reading of a cluster's backups, with the verdict. */
 public record ProtectionStatus(RecoverablePoints points, ProtectionVerdict verdict) {
+    private static final long LAST_PIECES_BYTES = 256 << 10;
+
     /**
      * Reads the log of a cluster, and judges it.
      *
@@ -24,7 +30,10 @@ public record ProtectionStatus(RecoverablePoints points, ProtectionVerdict verdi
     public static ProtectionStatus read(
             StoreSource source, ClusterBackups cluster, ProtectionSettings settings, long checkedBytes)
             throws IOException {
-        var points = source.readLog(cluster).checkNewestPieces(source.store(), checkedBytes);
+        return of(source, source.readLog(cluster).checkNewestPieces(source.store(), checkedBytes), settings);
+    }
+
+    private static ProtectionStatus of(StoreSource source, RecoverablePoints points, ProtectionSettings settings) {
         var summary = StoreSummary.of(points, source.store().urlWithOptions(), source.now());
         return new ProtectionStatus(points, ProtectionVerdict.decide(summary, settings, source.now()));
     }
@@ -40,7 +49,38 @@ public record ProtectionStatus(RecoverablePoints points, ProtectionVerdict verdi
     /** Like {@link #read(BackupAccess, String, ProtectionSettings, Instant)}, for the service, which does so every minute. */
     public static ProtectionStatus read(StoreSource source, MetadataCache cache, ProtectionSettings settings)
             throws IOException {
-        return read(source, readCluster(source, cache), settings, 256 << 10);
+        return read(source, readCluster(source, cache), settings, LAST_PIECES_BYTES);
+    }
+
+    /**
+     * Judges the store after recording what the service knows: the damage that this reading finds, and its own findings.
+     *
+     * @param states returns whether each finding is open. The store keeps the state of a finding that is absent.
+     * @param onFailure receives a failure to write, which must not prevent the pruning of a full store
+     */
+    public static ProtectionStatus recordAndRead(
+            StoreSource source,
+            MetadataCache cache,
+            ProtectionSettings settings,
+            Function<StoreSummary, Map<ServiceFindings.Kind, Boolean>> states,
+            Consumer<IOException> onFailure)
+            throws IOException {
+        var log = source.readLog(readCluster(source, cache));
+        var found = of(source, log.checkNewestPieces(source.store(), LAST_PIECES_BYTES), settings);
+        var checked = log.points();
+        try {
+            log.markDamagedPieces(source.store());
+            for (var state : states.apply(found.verdict.store()).entrySet()) {
+                // Without a backup, no reading lists the directory of the log.
+                if (!checked.cluster().backups().isEmpty()
+                        && checked.findings().isOpen(state.getKey()) != state.getValue()) {
+                    log.putMarker(source.store(), checked.findings().nameChange(state.getKey()));
+                }
+            }
+        } catch (IOException e) {
+            onFailure.accept(e);
+        }
+        return log.points().equals(checked) ? found : of(source, log.points(), settings);
     }
 
     /** Returns the backups in the directory of one cluster, which need not exist. */

@@ -3,6 +3,7 @@ package dev.runbook.etcd.history.protection;
 import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.etcd.backup.BackupCheckResult;
 import dev.runbook.etcd.backup.LossReport;
+import dev.runbook.etcd.history.select.ServiceFindings.Kind;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -14,9 +15,9 @@ import java.util.stream.Stream;
  *
  * @param risk the first reason why the cluster is not protected
  */
-public record ProtectionVerdict(StoreSummary store, Optional<Risk> risk) {
+public record ProtectionVerdict(StoreSummary store, ProtectionSettings settings, Optional<Risk> risk) {
     /** The problem code that accepts a drill whose API server could not read some objects. */
-    private static final String UNREADABLE_OBJECTS = "trial-found-errors";
+    static final String UNREADABLE_OBJECTS = "trial-found-errors";
 
     private static final Duration MAX_CHECK_AGE = Duration.ofHours(1);
 
@@ -30,6 +31,7 @@ public record ProtectionVerdict(StoreSummary store, Optional<Risk> risk) {
     public enum Cause {
         STORE_UNCLEAR,
         DATA_LOST,
+        LOGIN_REFUSED,
         NO_BACKUP,
         BACKUP_DAMAGED,
         NOT_ENCRYPTED,
@@ -38,7 +40,10 @@ public record ProtectionVerdict(StoreSummary store, Optional<Risk> risk) {
         KEYS_MISSING,
         TOO_OLD,
         HOST_FILES_MISSING,
+        BACKUP_FAILING,
         BACKUP_OVERDUE,
+        AUDIT_FAILING,
+        VERIFICATION_FAILING,
         DRILL_FAILED,
         DRILL_OVERDUE,
         CHECK_OVERDUE,
@@ -55,6 +60,7 @@ public record ProtectionVerdict(StoreSummary store, Optional<Risk> risk) {
     public static ProtectionVerdict decide(StoreSummary store, ProtectionSettings settings, Instant now) {
         return new ProtectionVerdict(
                 store,
+                settings,
                 Stream.of(Cause.values())
                         .flatMap(cause ->
                                 describe(cause, store, settings, now).map(text -> new Risk(cause, text)).stream())
@@ -67,6 +73,11 @@ public record ProtectionVerdict(StoreSummary store, Optional<Risk> risk) {
         return switch (cause) {
             case STORE_UNCLEAR -> store.doubt();
             case DATA_LOST -> store.loss().map(LossReport::describe);
+            case LOGIN_REFUSED -> describeFinding(store, Kind.LOGIN, "a host refuses new logins of the service");
+            case BACKUP_FAILING -> describeFinding(store, Kind.BACKUP, "the backups of the service keep failing");
+            case AUDIT_FAILING -> describeFinding(store, Kind.AUDIT, "the service cannot read back the log");
+            case VERIFICATION_FAILING ->
+                describeFinding(store, Kind.VERIFICATION, "the service cannot verify the newest backup");
             case NO_BACKUP ->
                 Optional.of("the store has no usable backup")
                         .filter(_ -> store.base().isEmpty());
@@ -134,6 +145,10 @@ public record ProtectionVerdict(StoreSummary store, Optional<Risk> risk) {
                                 && !settings.list(Setting.ALLOW).contains(UNREADABLE_OBJECTS))
                         .map(_ -> "the API server of the last drill could not read every object");
         };
+    }
+
+    private static Optional<String> describeFinding(StoreSummary store, Kind kind, String text) {
+        return Optional.of(text).filter(_ -> store.findings().contains(kind));
     }
 
     private static boolean isTooOld(StoreSummary store, ProtectionSettings settings, Instant now) {

@@ -1,7 +1,13 @@
 package dev.runbook.etcd.history.protection;
 
 import dev.runbook.etcd.backup.BackupName;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
 
 /** The names and paths of the service that protects a cluster. The cluster's name is the last directory of its store. */
 public record ServiceLayout(String cluster) {
@@ -11,7 +17,7 @@ public record ServiceLayout(String cluster) {
     /** Has those lines of {@link #PROBLEMS} that keep the service from becoming {@link #READY}. */
     public static final String OBSTACLES = "obstacles";
 
-    /** Exists while the service ships the log, and the store has a backup with the present keys. */
+    /** Exists while the service ships the log, and the store has a backup with the present settings. Each round renews its time. */
     public static final String READY = "ready";
 
     /** Asks for a drill. Unless the file is empty, it is the recovery file, and the drill uses no other key. */
@@ -22,6 +28,16 @@ public record ServiceLayout(String cluster) {
 
     public static ServiceLayout ofStore(String url) {
         return new ServiceLayout(BackupName.parseClusterName(url));
+    }
+
+    /** Returns whether the service in a runtime directory is ready, and has ended a round recently. A service that hangs has not. */
+    public static boolean isReady(Path runtimeDirectory, Instant now) throws IOException {
+        try {
+            var renewed = Files.getLastModifiedTime(runtimeDirectory.resolve(READY));
+            return !ProtectionVerdict.isOlder(Optional.of(renewed.toInstant()), Duration.ofSeconds(20), now);
+        } catch (NoSuchFileException _) {
+            return false;
+        }
     }
 
     public String name() {

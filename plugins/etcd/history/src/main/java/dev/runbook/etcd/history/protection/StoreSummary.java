@@ -10,6 +10,7 @@ import dev.runbook.etcd.backup.catalog.BackupPart;
 import dev.runbook.etcd.cluster.model.HostInstallationType;
 import dev.runbook.etcd.history.select.RecoverablePoints;
 import dev.runbook.etcd.history.select.RecoverableWindow;
+import dev.runbook.etcd.history.select.ServiceFindings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,12 +22,14 @@ import java.util.function.Predicate;
 /**
  * What one reading of a store shows about a cluster.
  *
- * @param newest the newest backup of any side whose upload has ended, even if it is damaged
+ * @param newest the newest backup whose upload has ended, even if it is damaged. An obsolete side does not count.
  * @param base the backup with which a restore of the newest write begins
  * @param period the newest period without a gap, if a shipped log continues {@code base}
  * @param gap why the store cannot restore the last entry that it shows
  * @param missingKeys since when the hosts have a key that no backup has
  * @param doubt why the store does not show which backup is the current one
+ * @param endsWithObsoleteBackup whether an obsolete side has taken the last backup
+ * @param findings the faults that the service has recorded, and has not yet seen cured
  * @param checks the results of all checks, oldest first
  */
 public record StoreSummary(
@@ -38,13 +41,19 @@ public record StoreSummary(
         Optional<Instant> missingKeys,
         Optional<LossReport> loss,
         Optional<String> doubt,
+        boolean endsWithObsoleteBackup,
+        Set<ServiceFindings.Kind> findings,
         List<BackupCheckResult> checks) {
+    /** An idle cluster gets one piece in a minute. */
+    private static final Duration MAX_SHIPPING_PAUSE = Duration.ofMinutes(2);
 
     static StoreSummary of(RecoverablePoints points, String url, Instant now) {
         var cluster = points.cluster();
         var backups = new ArrayList<>(cluster.backups());
         backups.removeIf(backup -> backup.futureDated() || isBeingWritten(backup, now));
-        var newest = backups.stream().findFirst();
+        var newest = backups.stream()
+                .filter(backup -> !cluster.sides().isObsolete(backup))
+                .findFirst();
         var base = cluster.streamReliable().filter(backups::contains).findFirst();
         var period = base.flatMap(points::findPeriod)
                 .map(own -> points.listPeriods().stream()
@@ -72,6 +81,8 @@ public record StoreSummary(
                 points.findMissingKeys(),
                 cluster.findOpenLoss(url),
                 doubt,
+                backups.stream().limit(1).anyMatch(cluster.sides()::isObsolete),
+                points.findings().listOpen(),
                 cluster.listChecks());
     }
 
@@ -91,6 +102,15 @@ public record StoreSummary(
     public Optional<Instant> findNewestPoint() {
         return period.map(RecoverableWindow::end)
                 .or(() -> base.map(backup -> backup.name().taken()));
+    }
+
+    /**
+     * Returns whether a service that cannot ship the log must leave the store alone. That service may be the one of a replaced
+     * site, whose backups, pruning and findings would disturb the service of the new site.
+     */
+    public boolean mayBelongToOtherService(Instant now) {
+        return endsWithObsoleteBackup
+                || !ProtectionVerdict.isOlder(period.map(RecoverableWindow::end), MAX_SHIPPING_PAUSE, now);
     }
 
     public Optional<BackupCheckResult> findLastDrill() {

@@ -12,6 +12,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Describes a verdict, and the fix for its risk.
@@ -79,15 +81,18 @@ public record VerdictFormatter(ProtectionVerdict verdict, String store) {
 
     public Optional<String> findFix() {
         var layout = ServiceLayout.ofStore(store);
-        var drill = SuggestedCommand.of("backups", "verify", "--drill", store)
-                .withInventory()
+        var settings = verdict.settings();
+        var allowed = settings.list(Setting.ALLOW);
+        var drill = suggestCheck("--drill", store)
+                .withInputs(allowed.isEmpty() ? List.of() : List.of("allow=" + String.join(",", allowed)))
                 .inBackticks();
         // A restart ends the pause between backups. A backup by root could leave files that the service cannot read.
         var backUp = "run `systemctl restart " + layout.name()
                 + "` on the machine that protects the cluster, which makes the service take a new backup now";
-        var repeat = SuggestedCommand.of("protect")
-                .withInventories(List.of(layout.inventory().toString()))
-                .format(SuggestedCommand.Invocation.NONE);
+        var protect = SuggestedCommand.of("protect")
+                .withInventories(List.of(layout.inventory().toString()));
+        var repeat = "run `" + protect.format(SuggestedCommand.Invocation.NONE)
+                + "` on the machine that protects the cluster";
         return verdict.risk().map(risk -> switch (risk.cause()) {
             case STORE_UNCLEAR ->
                 verdict.store()
@@ -101,19 +106,41 @@ public record VerdictFormatter(ProtectionVerdict verdict, String store) {
                 String.join("; ", verdict.store().loss().orElseThrow().listChoices());
             case NO_BACKUP, NOT_ENCRYPTED, NO_LOG -> adviseProtection(store);
             case BACKUP_DAMAGED, LOG_HAS_GAP, KEYS_MISSING, BACKUP_OVERDUE -> backUp;
-            case TOO_OLD ->
-                "run `" + repeat
-                        + "` on the machine that protects the cluster. It starts the service, or names the host or the store at fault";
+            case TOO_OLD, BACKUP_FAILING, AUDIT_FAILING ->
+                repeat + ". It restarts the service, or names the host or the store at fault";
+            case LOGIN_REFUSED ->
+                repeat + ". It names the host. Then restore the login, or " + adviseProtection(store)
+                        + " to install another key";
             case HOST_FILES_MISSING ->
                 "bring those hosts back, or " + adviseProtection(store) + " if the cluster has other hosts now";
             case DRILL_FAILED, DRILL_OVERDUE -> "run " + drill;
-            case CHECK_OVERDUE ->
-                "run "
-                        + SuggestedCommand.of("backups", "verify", store)
-                                .withInventory()
-                                .inBackticks();
+            case CHECK_OVERDUE, VERIFICATION_FAILING ->
+                "run " + suggestCheck(store).inBackticks();
             case OBJECTS_UNREADABLE ->
-                "repair the objects that " + drill + " names, or add trial-found-errors to the setting `allow`";
+                "repair the objects that " + drill + " names, or accept them with `"
+                        + protect.withInputs(
+                                        Stream.concat(allowed.stream(), Stream.of(ProtectionVerdict.UNREADABLE_OBJECTS))
+                                                .collect(Collectors.joining(",", "allow=", "")))
+                                .format(SuggestedCommand.Invocation.NONE)
+                        + "`";
         });
+    }
+
+    /** Returns {@code backups verify} with the inventory and the key that it needs. */
+    private SuggestedCommand suggestCheck(String... arguments) {
+        var settings = verdict.settings();
+        var verify = SuggestedCommand.of("backups", "verify").with(arguments);
+        // The inventory of `protect` itself may be a discovered one, which has no settings.
+        var command = settings.find(Setting.CREDENTIALS).isPresent()
+                ? verify.withInventories(
+                        List.of(ServiceLayout.ofStore(store).inventory().toString()))
+                : verify.withInventory();
+        if (settings.find(Setting.IDENTITY).isPresent()
+                || settings.find(Setting.ENCRYPT_TO).isEmpty()) {
+            return command;
+        }
+        var given = SuggestedCommand.Invocation.current().arguments();
+        int option = given.indexOf("--identity");
+        return command.with("--identity", option < 0 ? "RECOVERY_FILE" : given.get(option + 1));
     }
 }

@@ -103,6 +103,13 @@ public final class BackupSides implements KnownSides {
         return !notCurrent.contains(backup.name());
     }
 
+    /** Returns whether the backup is of a side or a site that is known to have been replaced. */
+    public boolean isObsolete(Backup backup) {
+        return entries.stream()
+                .anyMatch(entry -> entry.standing == Standing.OBSOLETE
+                        && entry.backup.name().equals(backup.name()));
+    }
+
     /** Returns whether two backups are of one side. */
     boolean isSameSide(Backup one, Backup other) {
         return readSide(other).filter(side -> isOf(one, side)).isPresent();

@@ -1,6 +1,7 @@
 package dev.runbook.etcd.history.select;
 
 import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.etcd.backup.LossReport;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -54,6 +55,6 @@ public final class LatestAfterLossException extends UnknownLatestException {
                 + until.map(input -> ", and in a restore add `-e " + input + "` for the writes in its log")
                         .orElse("")
                 + ". To keep the new data, first run "
-                + SuggestedCommand.of("backups", "accept", newest).inBackticks();
+                + LossReport.suggestAcceptance(newest);
     }
 }

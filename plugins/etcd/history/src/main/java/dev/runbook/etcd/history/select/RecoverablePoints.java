@@ -67,6 +67,7 @@ public final class RecoverablePoints {
     private final List<Backup> backups;
     private final Set<LogPiece> unusable;
     private final List<String> markers;
+    private final ServiceFindings findings;
 
     /** A later time comes from a wrong clock. */
     private final Instant latestTime;
@@ -92,12 +93,17 @@ public final class RecoverablePoints {
         markers = otherNames.stream()
                 .filter(name -> name.startsWith(DIVERGED) || name.matches(MISSING_KEYS + "\\d{1,12}"))
                 .toList();
+        findings = new ServiceFindings(List.copyOf(otherNames));
         latestTime = now.plus(CLOCK_TOLERANCE);
         histories.putAll(pieces.stream().sorted(LogPiece.BY_RANGE).collect(Collectors.groupingBy(LogPiece::history)));
     }
 
     public ClusterBackups cluster() {
         return cluster;
+    }
+
+    public ServiceFindings findings() {
+        return findings;
     }
 
     public boolean hasLog() {

@@ -8,6 +8,8 @@ import dev.runbook.engine.controller.planning.PlanResult;
 import dev.runbook.engine.runtime.plan.PlannedStep;
 import dev.runbook.engine.transport.ChangedHostKeyException;
 import dev.runbook.engine.transport.LoginRejectedException;
+import dev.runbook.engine.transport.LoginRequest;
+import dev.runbook.engine.transport.LoginResult;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.engine.transport.ShellRefusedException;
@@ -39,6 +41,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** The cluster on the hosts of an inventory. */
@@ -63,6 +66,7 @@ public final class InventoryCluster implements ShippedCluster, AutoCloseable {
     private volatile NodeSet readers;
     private volatile Map<String, List<String>> groups;
     private final BackupPlanner planner;
+    private final List<String> included;
     private final ShippingTarget target;
     private final Clock clock;
     private volatile ClusterFacts facts;
@@ -75,12 +79,14 @@ public final class InventoryCluster implements ShippedCluster, AutoCloseable {
     private long lastExamination;
     private volatile boolean hasFoundMember;
 
-    /** Creates a cluster that owns the connections. */
-    public InventoryCluster(Hosts hosts, BackupPlanner planner, ShippingTarget target, Clock clock) {
+    /** Creates a cluster that owns the connections. A backup fails if a host lacks one of the {@code included} paths. */
+    public InventoryCluster(
+            Hosts hosts, BackupPlanner planner, List<String> included, ShippingTarget target, Clock clock) {
         fleet = hosts.fleet();
         readers = hosts.readers();
         groups = hosts.groups();
         this.planner = planner;
+        this.included = included;
         this.target = target;
         this.clock = clock;
         facts = new ClusterFacts(new LinkedHashMap<>(), groups);
@@ -183,6 +189,23 @@ public final class InventoryCluster implements ShippedCluster, AutoCloseable {
         return Optional.ofNullable(failures.get(host)).map(failure -> failure.formatMessageWithoutHost(host));
     }
 
+    /** Logs in to hosts again, because an open connection outlasts a revoked key. Returns each refusal. A host may be down. */
+    public Map<String, String> findRefusedLogins(Predicate<String> isUsed) {
+        var nodes = fleet.select(isUsed);
+        var request = new LoginRequest(/* isAttended= */ false, /* waitsForHost= */ false, 1, () -> false, _ -> {});
+        return NodeSet.findInParallel(nodes.nodes().keySet(), host -> {
+            var node = nodes.node(host);
+            if (!node.hasOpenSession()) {
+                return Optional.ofNullable(failures.get(host))
+                        .filter(InventoryCluster::needsOperator)
+                        .map(failure -> failure.formatMessageWithoutHost(host));
+            }
+            var result = node.checkNewLogin(request);
+            return Optional.of(result.reason())
+                    .filter(_ -> result.kind() != LoginResult.Kind.ACCEPTED && node.hasOpenSession());
+        });
+    }
+
     /** Throws if sudo would record the log on every member's host. Those members would only seem to be down. */
     private void requireNoSudoLog(NodeSet reachable) throws BackupException {
         var hosts = listMemberHosts();
@@ -281,7 +304,9 @@ public final class InventoryCluster implements ShippedCluster, AutoCloseable {
                         var failure = prepared.fleet()
                                 .node(host.getKey())
                                 .executeReadOnlyActionWithoutLock(
-                                        action instanceof BackUpFiles files ? files.withFilesOf(earlier) : action)
+                                        action instanceof BackUpFiles files
+                                                ? files.withFilesOf(earlier, included)
+                                                : action)
                                 .findFailure();
                         if (failure.isPresent()) {
                             throw new IOException(

@@ -34,6 +34,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.commons.io.function.IOFunction;
@@ -61,7 +62,7 @@ public final class LogShipper implements AutoCloseable {
     private static final Duration MAX_PAUSE = Duration.ofSeconds(45);
 
     private static final Duration CHECK_RETRY_PAUSE = Duration.ofSeconds(30);
-    private static final Duration AUDIT_RETRY_PAUSE = Duration.ofMinutes(5);
+    private static final Duration AUDIT_RETRY_PAUSE = Duration.ofMinutes(2);
 
     private final ShippedCluster cluster;
     private final ShippingTarget target;
@@ -87,6 +88,8 @@ public final class LogShipper implements AutoCloseable {
     private volatile Instant lastFailedCheck = Instant.EPOCH;
     private volatile Instant lastFailedAudit = Instant.EPOCH;
     private volatile long lastAuditNumber = -1;
+    private volatile Optional<String> auditFailure = Optional.empty();
+    private final AtomicInteger failedBackups = new AtomicInteger();
     private volatile @Nullable Examination lastExamination;
 
     /** The session that the background thread has found to be reading the wrong cluster or extending the wrong history. */
@@ -187,6 +190,21 @@ public final class LogShipper implements AutoCloseable {
     /** Returns why {@link #runRound} last returned false. */
     public String lastFailure() {
         return lastFailure;
+    }
+
+    /** Returns whether an audit of the log has ended, with or without a failure. */
+    public boolean hasAudited() {
+        return lastAuditNumber >= 0 || auditFailure.isPresent();
+    }
+
+    /** Returns why the last audit could not read back the log. A damaged piece is no failure of the audit. */
+    public Optional<String> findAuditFailure() {
+        return auditFailure;
+    }
+
+    /** Returns whether the last two backups have failed. A backup that waits for a run or for its turn does not count. */
+    public boolean hasFailingBackups() {
+        return failedBackups.get() >= 2;
     }
 
     /**
@@ -440,9 +458,11 @@ public final class LogShipper implements AutoCloseable {
         var start = clock.instant();
         try {
             cluster.backUp();
+            failedBackups.set(0);
             backedUpKeys = found.keyChecksums();
             pacing.record(need.kind(), start, clock.instant(), /* hasStored= */ true, Optional.empty());
         } catch (IOException e) {
+            failedBackups.incrementAndGet();
             pacing.record(need.kind(), start, clock.instant(), hasBackupSince(start), Optional.of(describe(e)));
             throw e;
         }
@@ -485,8 +505,10 @@ public final class LogShipper implements AutoCloseable {
             log.audit(target.store(), target.toAllowedSigners());
             log.describeFailures().forEach(failure -> note("warning: " + failure + "."));
             lastAuditNumber = StoredLog.findAuditNumber(now);
+            auditFailure = Optional.empty();
         } catch (IOException e) {
             lastFailedAudit = clock.instant();
+            auditFailure = Optional.of(describe(e));
             note("warning: the log cannot be read back: " + describe(e) + ".");
         }
         isCheckDue.set(true);

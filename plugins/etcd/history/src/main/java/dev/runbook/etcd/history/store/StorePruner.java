@@ -161,6 +161,9 @@ public record StorePruner(
             });
             retained += refusal.isPresent() ? 1 : 0;
         }
+        for (var name : deletes ? log.points().findings().listSuperseded() : List.<String>of()) {
+            var _ = findRefusal(() -> store.delete(log.resolveName(name)));
+        }
         long bytes = pieces.stream().mapToLong(LogPiece::size).sum();
         return new LogResult(
                 decision.expired().size(), decision.superseded().size(), bytes, retained, hidden, canAuthenticate);

@@ -116,7 +116,15 @@ public final class StoredLog {
     /** Writes an empty object that {@link RecoverablePoints} has named, unless it exists. */
     public void putMarker(BackupStore store, String name) throws IOException {
         if (otherNames.add(name)) {
-            store.put(resolveName(name), new byte[0]);
+            try {
+                store.put(resolveName(name), new byte[0]);
+            } catch (BackupStoreException e) {
+                // Another thread or shipper has made the same finding since the listing.
+                if (e.kind() != FailureKind.ALREADY_EXISTS) {
+                    otherNames.remove(name);
+                    throw e;
+                }
+            }
             update();
         }
     }
@@ -151,6 +159,11 @@ public final class StoredLog {
         long number = findAuditNumber(source.now());
         earlier.removeIf(piece -> Math.floorMod(piece.hash().hashCode() - number, shares) != 0);
         check(store, List.copyOf(earlier));
+        markDamagedPieces(store);
+    }
+
+    /** Records the pieces that a check has found to be unusable, because a later check may not read them again. */
+    public void markDamagedPieces(BackupStore store) throws IOException {
         for (var failure : unusable.entrySet()) {
             if (!failure.getValue().isEmpty()) {
                 putMarker(store, RecoverablePoints.nameDamage(failure.getKey()));

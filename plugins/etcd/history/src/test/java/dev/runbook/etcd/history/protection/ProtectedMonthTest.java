@@ -3,12 +3,16 @@ package dev.runbook.etcd.history.protection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.etcd.backup.BackupCheckResult.CheckLevel;
+import dev.runbook.etcd.backup.store.StoredObject;
 import dev.runbook.etcd.core.identity.ClusterId;
 import dev.runbook.etcd.history.select.LogPiece;
+import dev.runbook.etcd.history.select.ServiceFindings.Kind;
 import dev.runbook.etcd.history.store.StoredLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -174,5 +178,89 @@ class ProtectedMonthTest {
         skipDays(8);
         assertThat(site.open().readOwnCluster().backups())
                 .noneMatch(backup -> backup.name().taken().equals(afterGap));
+    }
+
+    private Optional<ProtectionVerdict.Cause> findCause() throws IOException {
+        return site.judge().risk().map(ProtectionVerdict.Risk::cause);
+    }
+
+    private void shipRounds(int count) {
+        IntStream.range(0, count).forEach(_ -> site.ship(Duration.ofSeconds(5), createContent(8)));
+    }
+
+    @Test
+    void remembersDamageThatVerdictHasFoundUntilNextBackup() throws IOException {
+        shipRounds(1);
+        protect();
+        damage(site.ship(Duration.ofSeconds(5), createContent(8)));
+        shipRounds(1);
+        assertThat(site.record(Map.of()).store().gap()).isPresent();
+
+        shipRounds(12);
+
+        assertThat(findCause()).contains(ProtectionVerdict.Cause.LOG_HAS_GAP);
+        site.backUp();
+        shipRounds(1);
+        assertThat(findCause()).isEmpty();
+    }
+
+    @Test
+    void keepsBackupDamagedAfterDrillThatReadsNoHostFiles() throws IOException {
+        shipRounds(1);
+        site.backUp();
+        shipRounds(1);
+        protect();
+        assertThat(Duty.VERIFICATION.isDue(site.judge().store(), ProtectedStore.SETTINGS, site.store.now))
+                .as("a drill replaces no verification")
+                .isTrue();
+        var newest = site.judge().store().newest().orElseThrow();
+
+        site.recordCheck(newest, CheckLevel.VERIFIED, /* passed= */ false);
+        site.recordCheck(newest, CheckLevel.DRILLED);
+
+        assertThat(findCause()).contains(ProtectionVerdict.Cause.BACKUP_DAMAGED);
+        site.recordCheck(newest, CheckLevel.VERIFIED);
+        assertThat(findCause()).isEmpty();
+    }
+
+    @Test
+    void keepsFindingUntilServiceHasSeenItsCure() throws IOException {
+        shipRounds(1);
+        protect();
+
+        // The numbers pass 9, where their order differs from that of the names.
+        for (int fault = 0; fault < 6; fault++) {
+            assertThat(site.record(Map.of(Kind.LOGIN, true, Kind.AUDIT, false)).risk())
+                    .isPresent();
+            var _ = site.record(Map.of(Kind.LOGIN, true));
+            var _ = site.record(Map.of());
+            site.prune();
+            assertThat(findCause()).contains(ProtectionVerdict.Cause.LOGIN_REFUSED);
+
+            assertThat(site.record(Map.of(Kind.LOGIN, false)).risk()).isEmpty();
+            assertThat(findCause()).isEmpty();
+        }
+
+        site.prune();
+        assertThat(site.store.list(LogPiece.DIRECTORY + "finding-"))
+                .extracting(StoredObject::name)
+                .containsExactly("log/finding-login-12-closed");
+    }
+
+    @Test
+    void separatesServicesOfReplacedSiteAndNewSite() throws IOException {
+        var current = site.judge().store().newest().orElseThrow().name();
+        shipHours(6);
+        assertThat(site.judge().store().mayBelongToOtherService(site.store.now)).isTrue();
+        site.store.now = site.store.now.plusSeconds(120);
+        assertThat(site.judge().store().mayBelongToOtherService(site.store.now)).isFalse();
+
+        site.backUpReplacedSite();
+
+        var summary = site.judge().store();
+        assertThat(summary.mayBelongToOtherService(site.store.now)).isTrue();
+        assertThat(summary.newest().orElseThrow().name()).isEqualTo(current);
+        assertThat(Duty.BACKUP.isDue(summary, ProtectedStore.SETTINGS, site.store.now))
+                .isTrue();
     }
 }

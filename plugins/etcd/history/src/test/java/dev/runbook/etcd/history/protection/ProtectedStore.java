@@ -11,15 +11,18 @@ import dev.runbook.etcd.backup.catalog.BackupVerifier;
 import dev.runbook.etcd.core.identity.ClusterId;
 import dev.runbook.etcd.history.select.BackupRetention;
 import dev.runbook.etcd.history.select.LogPiece;
+import dev.runbook.etcd.history.select.ServiceFindings;
 import dev.runbook.etcd.history.store.MemoryStore;
 import dev.runbook.etcd.history.store.MetadataCache;
 import dev.runbook.etcd.history.store.SimulatedSite;
 import dev.runbook.etcd.history.store.StorePruner;
 import dev.runbook.etcd.history.store.StoreSource;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -52,6 +55,14 @@ final class ProtectedStore {
         return ProtectionStatus.read(open(), cache, SETTINGS).verdict();
     }
 
+    /** Judges as the service does, with the findings that the service knows. */
+    ProtectionVerdict record(Map<ServiceFindings.Kind, Boolean> findings) throws IOException {
+        return ProtectionStatus.recordAndRead(open(), cache, SETTINGS, _ -> findings, failure -> {
+                    throw new UncheckedIOException(failure);
+                })
+                .verdict();
+    }
+
     void audit() throws IOException {
         open().readOwnLog().audit(store, Optional.empty());
     }
@@ -82,6 +93,19 @@ final class ProtectedStore {
     }
 
     void backUp() throws IOException {
+        backUp("c1", Optional.empty());
+    }
+
+    /** Backs up the site that the protected cluster has replaced. */
+    void backUpReplacedSite() throws IOException {
+        var current = open().readOwnCluster().findNewestSnapshot().orElseThrow();
+        backUp(
+                "c0",
+                Optional.of(new BackupManifest.Loss(
+                        List.of(current.name().baseName()), List.of(), Optional.of("c1"), new TreeMap<>())));
+    }
+
+    private void backUp(String cluster, Optional<BackupManifest.Loss> loss) throws IOException {
         var name = new BackupName("prod", store.now, index, "");
         var members = HOSTS.stream()
                 .map(host -> new BackupManifest.Member(host, host, List.of()))
@@ -92,7 +116,7 @@ final class ProtectedStore {
                 new BackupManifest.Snapshot(
                         "a",
                         "3.6.0",
-                        "c1",
+                        cluster,
                         members,
                         index,
                         Optional.empty(),
@@ -101,7 +125,7 @@ final class ProtectedStore {
                         Optional.of(List.of()),
                         Optional.empty(),
                         Optional.of(index),
-                        Optional.empty()));
+                        loss));
         for (var host : HOSTS) {
             putPart(name.withoutRevision(), host, new BackupManifest.Files(host, "kubeadm", new TreeMap<>()));
         }
@@ -127,12 +151,16 @@ final class ProtectedStore {
     }
 
     void recordCheck(Backup backup, CheckLevel kind) throws IOException {
+        recordCheck(backup, kind, /* passed= */ true);
+    }
+
+    void recordCheck(Backup backup, CheckLevel kind, boolean passed) throws IOException {
         store.now = store.now.plusSeconds(1);
         BackupVerifier.saveCheckResult(
                 store,
                 backup,
                 new BackupCheckResult(
-                        1, backup.name().baseName(), kind, store.now, true, "", Optional.empty(), Optional.empty()));
+                        1, backup.name().baseName(), kind, store.now, passed, "", Optional.empty(), Optional.empty()));
     }
 
     void prune() throws IOException {

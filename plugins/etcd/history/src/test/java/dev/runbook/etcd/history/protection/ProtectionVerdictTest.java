@@ -2,6 +2,7 @@ package dev.runbook.etcd.history.protection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.etcd.backup.BackupCheckResult;
 import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.backup.BackupName;
@@ -14,16 +15,20 @@ import dev.runbook.etcd.cluster.lineage.ClusterSide;
 import dev.runbook.etcd.cluster.lineage.ObservedMember;
 import dev.runbook.etcd.core.identity.ClusterId;
 import dev.runbook.etcd.history.select.RecoverableWindow;
+import dev.runbook.etcd.history.select.ServiceFindings;
 import dev.runbook.etcd.history.select.Timeline;
 import dev.runbook.etcd.history.shipping.BackupNeed;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -73,7 +78,11 @@ class ProtectionVerdictTest {
         };
         for (var host : hosts) {
             var profile = host.equals("api") ? "kubeadm" : "external";
-            parts.add(createPart(name, host, keys, new BackupManifest.Files(host, profile, new TreeMap<>())));
+            parts.add(createPart(
+                    name,
+                    host,
+                    keys,
+                    new BackupManifest.Files(host, profile, new TreeMap<>(Map.of("/etc/etcd/key", "")))));
         }
         var drill = new BackupCheckResult(
                 1,
@@ -117,6 +126,10 @@ class ProtectionVerdictTest {
                 Optional.of(new LossReport("/prod", "b", List.of("a"), Optional.empty(), new TreeMap<>()))
                         .filter(_ -> fault.equals("loss")),
                 Optional.of("a split").filter(_ -> fault.equals("split")),
+                fault.equals("obsolete backup"),
+                Stream.of(ServiceFindings.Kind.values())
+                        .filter(kind -> fault.equals(kind.name()))
+                        .collect(Collectors.toSet()),
                 switch (fault) {
                     case "no drill" -> List.of(check);
                     case "failed drill" -> List.of(drill, check, BackupCheckResult.ofFailedDrill(name, NOW, ""));
@@ -151,6 +164,10 @@ class ProtectionVerdictTest {
         "new service key,    PROTECTED,",
         "split,              UNKNOWN, STORE_UNCLEAR",
         "loss,               AT_RISK, DATA_LOST",
+        "LOGIN,              AT_RISK, LOGIN_REFUSED",
+        "BACKUP,             AT_RISK, BACKUP_FAILING",
+        "AUDIT,              AT_RISK, AUDIT_FAILING",
+        "VERIFICATION,       AT_RISK, VERIFICATION_FAILING",
         "empty,              AT_RISK, NO_BACKUP",
         "damaged,            AT_RISK, BACKUP_DAMAGED",
         "plain,              AT_RISK, NOT_ENCRYPTED",
@@ -190,6 +207,8 @@ class ProtectionVerdictTest {
         "gap,           `systemctl restart runbook-protect-prod`",
         "new CA,        `systemctl restart runbook-protect-prod`",
         "stale,         `runbook protect -i /etc/runbook/prod/inventory.yml`",
+        "LOGIN,         `runbook protect -i /etc/runbook/prod/inventory.yml`",
+        "unreadable objects, `runbook protect -i /etc/runbook/prod/inventory.yml -e allow=trial-found-errors`",
         "failed drill,  `runbook backups verify --drill /backups/prod -i INVENTORY`",
         "overdue check, `runbook backups verify /backups/prod -i INVENTORY`"
     })
@@ -219,7 +238,7 @@ class ProtectionVerdictTest {
                                 member.id(), cluster, member.id(), List.of(), Optional.of("1"), listed, 7))
                         .toList());
 
-        assertThat(Duty.findBackupNeed(describeStore(fault), Optional.of(side), SETTINGS, NOW)
+        assertThat(Duty.findBackupNeed(describeStore(fault), Optional.of(side), SETTINGS, NOW, NOW)
                         .map(BackupNeed::kind))
                 .isEqualTo(Optional.ofNullable(kind));
     }
@@ -241,5 +260,40 @@ class ProtectionVerdictTest {
                         .filter(duty -> duty.isDue(describeStore(fault), SETTINGS, NOW))
                         .map(Duty::name))
                 .containsExactly(duties.split(" ", -1));
+    }
+
+    private static String findFix(String fault, ProtectionSettings settings) {
+        var invocation = new SuggestedCommand.Invocation(List.of(), List.of("prod.yml"), List.of());
+        return invocation.run(() -> new VerdictFormatter(
+                        ProtectionVerdict.decide(describeStore(fault), settings, NOW), "/backups/prod")
+                .findFix()
+                .orElseThrow());
+    }
+
+    @Test
+    void completesFixWithInventoryKeyAndAllowedCodes() {
+        assertThat(findFix("loss", SETTINGS)).contains("`runbook backups accept /prod/b -i prod.yml`");
+        var settings = SETTINGS.with(Setting.IDENTITY, List.of())
+                .with(Setting.CREDENTIALS, List.of("/etc/runbook/prod"))
+                .with(Setting.ALLOW, List.of("a", "b"));
+        assertThat(findFix("no drill", settings))
+                .isEqualTo("run `runbook backups verify --drill /backups/prod -i /etc/runbook/prod/inventory.yml"
+                        + " --identity RECOVERY_FILE -e allow=a,b`");
+    }
+
+    @Test
+    void needsOneBackupForNewIncludedPath() {
+        var store = describeStore("none");
+        var settings = SETTINGS.with(Setting.INCLUDE, List.of("/etc/kms"));
+
+        assertThat(Duty.findBackupNeed(store, Optional.empty(), settings, NOW, NOW)
+                        .map(BackupNeed::kind))
+                .contains(BackupNeed.Kind.NEW_SETTINGS_OR_MEMBERS);
+        assertThat(Duty.findBackupNeed(store, Optional.empty(), settings, NOW.minus(Duration.ofHours(5)), NOW))
+                .as("after a backup with these settings")
+                .isEmpty();
+        var saved = SETTINGS.with(Setting.INCLUDE, List.of("/etc/etcd/"));
+        assertThat(Duty.findBackupNeed(store, Optional.empty(), saved, NOW, NOW))
+                .isEmpty();
     }
 }

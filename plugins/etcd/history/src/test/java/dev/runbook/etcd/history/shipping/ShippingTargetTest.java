@@ -49,10 +49,15 @@ class ShippingTargetTest {
         try (var store = new FileSystemBackupStore(directory.resolve("prod"))) {
             var earlier = new ShippingTarget(store, RECIPIENTS, Optional.of(signer)).listHostFiles(Instant.now());
 
-            var known = createAction(5, "cp1", "own").withFilesOf(earlier);
+            var known = createAction(5, "cp1", "own").withFilesOf(earlier, List.of());
             assertThat(known.paths()).containsExactly("/etc/pki", "/etc/pki/ca.crt");
             assertThat(known.optional()).containsExactly("/etc/pki/ca.key", "/etc/kms/plugin.yml");
-            var added = createAction(5, "cp3", "own").withFilesOf(earlier);
+            assertThat(createAction(5, "cp1", "own")
+                            .withFilesOf(earlier, List.of("/etc/pki/ca.key"))
+                            .paths())
+                    .as("with an included path that no backup has yet")
+                    .isEqualTo(REQUIRED);
+            var added = createAction(5, "cp3", "own").withFilesOf(earlier, List.of());
             assertThat(added.paths()).isEqualTo(REQUIRED);
             assertThat(added.optional()).containsExactly("/etc/kms/second.yml");
         }

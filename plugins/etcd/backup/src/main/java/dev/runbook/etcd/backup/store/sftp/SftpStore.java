@@ -108,11 +108,13 @@ public final class SftpStore implements BackupStore {
     @Override
     public InputStream read(String name) throws BackupStoreException {
         var path = toRemotePath(ObjectNameValidator.validateObjectName(name));
+        // A refused login is no fault of this object.
+        var engine = connection.getOrOpenEngine();
         try {
-            return new BufferedInputStream(
-                    new SftpReader(connection.getOrOpenEngine().open(path), formatObjectUrl(name)), SftpUpload.CHUNK);
+            return new BufferedInputStream(new SftpReader(engine.open(path), formatObjectUrl(name)), SftpUpload.CHUNK);
         } catch (IOException e) {
-            throw SftpConnection.translateError("cannot read " + formatObjectUrl(name), e);
+            throw SftpConnection.translateError("cannot read " + formatObjectUrl(name), e)
+                    .toUnreadable();
         }
     }
 
@@ -224,7 +226,8 @@ public final class SftpStore implements BackupStore {
                     return read;
                 }
             } catch (IOException e) {
-                throw SftpConnection.translateError("cannot read " + objectUrl, e);
+                throw SftpConnection.translateError("cannot read " + objectUrl, e)
+                        .toUnreadable();
             }
             if (position < size) {
                 throw BackupStoreException.forCorruptData(

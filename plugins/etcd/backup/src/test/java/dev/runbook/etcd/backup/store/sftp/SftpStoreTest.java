@@ -111,6 +111,28 @@ class SftpStoreTest extends StoreContractTest {
         assertThat(disk.resolve("backups")).isEmptyDirectory();
     }
 
+    @Test
+    void blamesUnreadableFileButNotRefusedLoginOnObject() throws Exception {
+        // Root may read every file, but not a directory.
+        Files.createDirectories(disk.resolve("backups/piece"));
+        var key = Files.writeString(disk.resolve("other"), "no key");
+
+        try (var store = open();
+                var refused = open(key)) {
+            assertThat(findReadFailure(store)).isEqualTo(BackupStoreException.FailureKind.UNREADABLE);
+            assertThat(findReadFailure(refused)).isNotEqualTo(BackupStoreException.FailureKind.UNREADABLE);
+        }
+    }
+
+    private static BackupStoreException.FailureKind findReadFailure(BackupStore store) {
+        return catchThrowableOfType(BackupStoreException.class, () -> {
+                    try (var content = store.read("piece")) {
+                        content.readAllBytes();
+                    }
+                })
+                .kind();
+    }
+
     private static boolean canList(BackupStore store) {
         try {
             return store.list("").size() == 1;
