@@ -93,7 +93,7 @@ final class StatusCommand extends AbstractBackupReadingCommand {
             return report(terminal, source, statuses, limit);
         } catch (BackupStoreException e) {
             if (!e.isCausedByInput()) {
-                terminal.printText(BackupName.parseClusterName(url) + ": unknown: the store cannot be read");
+                terminal.printText(VerdictFormatter.formatUnreadableStore(url, e, keys.declared()));
             }
             throw e;
         }

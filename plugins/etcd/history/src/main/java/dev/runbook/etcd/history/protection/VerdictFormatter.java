@@ -73,6 +73,24 @@ public record VerdictFormatter(ProtectionVerdict verdict, String store) {
         }
     }
 
+    /** Describes a store that cannot be read. The caller prints the failure. */
+    public static List<String> formatUnreadableStore(String store, BackupStoreException failure, ProtectionSettings settings) {
+        var layout = ServiceLayout.ofStore(store);
+        var lines = new ArrayList<>(List.of(layout.cluster() + ": unknown: the store cannot be read"));
+        lines.addAll(formatServiceProblems(store));
+        if (failure.kind() == BackupStoreException.FailureKind.DENIED
+                && store.startsWith("s3://")
+                && settings.find(Setting.CREDENTIALS).isPresent()) {
+            lines.add("  next: to replace the installed key of the store, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and run `"
+                    + suggestRepetition(layout).format(SuggestedCommand.Invocation.NONE) + "`");
+        }
+        return lines;
+    }
+
+    private static SuggestedCommand suggestRepetition(ServiceLayout layout) {
+        return SuggestedCommand.of("protect").withInventories(List.of(layout.inventory().toString()));
+    }
+
     /** Returns the fix for a store without a backup. */
     public static String adviseProtection(String store) {
         return "run "
@@ -89,8 +107,7 @@ public record VerdictFormatter(ProtectionVerdict verdict, String store) {
         // A restart ends the pause between backups. A backup by root could leave files that the service cannot read.
         var backUp = "run `systemctl restart " + layout.name()
                 + "` on the machine that protects the cluster, which makes the service take a new backup now";
-        var protect = SuggestedCommand.of("protect")
-                .withInventories(List.of(layout.inventory().toString()));
+        var protect = suggestRepetition(layout);
         var repeat = "run `" + protect.format(SuggestedCommand.Invocation.NONE)
                 + "` on the machine that protects the cluster";
         return verdict.risk().map(risk -> switch (risk.cause()) {

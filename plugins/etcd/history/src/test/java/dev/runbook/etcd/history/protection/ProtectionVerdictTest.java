@@ -1,5 +1,6 @@
 package dev.runbook.etcd.history.protection;
 
+import dev.runbook.etcd.backup.store.BackupStoreException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.model.SuggestedCommand;
@@ -295,5 +296,16 @@ class ProtectionVerdictTest {
         var saved = SETTINGS.with(Setting.INCLUDE, List.of("/etc/etcd/"));
         assertThat(Duty.findBackupNeed(store, Optional.empty(), saved, NOW, NOW))
                 .isEmpty();
+    }
+
+    @Test
+    void namesCommandThatReplacesRejectedKeyOfStore() {
+        var denied = BackupStoreException.forAccessDenied("rejected", "check the credentials");
+        var installed = SETTINGS.with(Setting.CREDENTIALS, List.of("/etc/runbook/prod"));
+
+        assertThat(VerdictFormatter.formatUnreadableStore("s3://bucket/prod", denied, installed).getLast())
+                .contains("AWS_ACCESS_KEY_ID", "`runbook protect -i /etc/runbook/prod/inventory.yml`");
+        assertThat(VerdictFormatter.formatUnreadableStore("s3://bucket/prod", denied, SETTINGS))
+                .containsExactly("prod: unknown: the store cannot be read");
     }
 }
