@@ -74,21 +74,24 @@ public record VerdictFormatter(ProtectionVerdict verdict, String store) {
     }
 
     /** Describes a store that cannot be read. The caller prints the failure. */
-    public static List<String> formatUnreadableStore(String store, BackupStoreException failure, ProtectionSettings settings) {
+    public static List<String> formatUnreadableStore(
+            String store, BackupStoreException failure, ProtectionSettings settings) {
         var layout = ServiceLayout.ofStore(store);
         var lines = new ArrayList<>(List.of(layout.cluster() + ": unknown: the store cannot be read"));
         lines.addAll(formatServiceProblems(store));
         if (failure.kind() == BackupStoreException.FailureKind.DENIED
                 && store.startsWith("s3://")
                 && settings.find(Setting.CREDENTIALS).isPresent()) {
-            lines.add("  next: to replace the installed key of the store, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and run `"
-                    + suggestRepetition(layout).format(SuggestedCommand.Invocation.NONE) + "`");
+            lines.add(
+                    "  next: to replace the installed key of the store, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and run `"
+                            + suggestRepetition(layout).format(SuggestedCommand.Invocation.NONE) + "`");
         }
         return lines;
     }
 
     private static SuggestedCommand suggestRepetition(ServiceLayout layout) {
-        return SuggestedCommand.of("protect").withInventories(List.of(layout.inventory().toString()));
+        return SuggestedCommand.of("protect")
+                .withInventories(List.of(layout.inventory().toString()));
     }
 
     /** Returns the fix for a store without a backup. */

@@ -1,6 +1,5 @@
 package dev.runbook.etcd.history.protection;
 
-import dev.runbook.etcd.backup.store.BackupStoreException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.model.SuggestedCommand;
@@ -11,6 +10,7 @@ import dev.runbook.etcd.backup.BackupSide;
 import dev.runbook.etcd.backup.LossReport;
 import dev.runbook.etcd.backup.catalog.Backup;
 import dev.runbook.etcd.backup.catalog.BackupPart;
+import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.backup.store.StoredObject;
 import dev.runbook.etcd.cluster.lineage.ClusterSide;
 import dev.runbook.etcd.cluster.lineage.ObservedMember;
@@ -303,7 +303,8 @@ class ProtectionVerdictTest {
         var denied = BackupStoreException.forAccessDenied("rejected", "check the credentials");
         var installed = SETTINGS.with(Setting.CREDENTIALS, List.of("/etc/runbook/prod"));
 
-        assertThat(VerdictFormatter.formatUnreadableStore("s3://bucket/prod", denied, installed).getLast())
+        assertThat(VerdictFormatter.formatUnreadableStore("s3://bucket/prod", denied, installed)
+                        .getLast())
                 .contains("AWS_ACCESS_KEY_ID", "`runbook protect -i /etc/runbook/prod/inventory.yml`");
         assertThat(VerdictFormatter.formatUnreadableStore("s3://bucket/prod", denied, SETTINGS))
                 .containsExactly("prod: unknown: the store cannot be read");
