@@ -8,121 +8,167 @@ import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.ControlPlaneState;
 import dev.runbook.cli.testing.ControlPlanes;
-import dev.runbook.cli.testing.CrashPoint;
 import dev.runbook.cli.testing.FleetGuard;
-import dev.runbook.cli.testing.RunbookText;
 import dev.runbook.cli.testing.SmallDisk;
 import dev.runbook.fleet.DebianSuite;
-import dev.runbook.fleet.LoginAccount;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Loses the controller of a restore, or its disk, at every step. Pass {@code -Dlost.every=N} to test only every Nth step.
+ * Kills the controller, or fills its disk, at every step of a restore that was started with one host name. To select cases,
+ * pass a regular expression for their names, such as {@code -Dlost.cases='kill-.*|fill-7'}.
  */
 @Tag("fleet")
 @Tag("kubernetes")
 @Tag("thorough")
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.STACKED_FLEET)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class LostControllerTest {
-    private static final int STRIDE = Integer.getInteger("lost.every", 1);
+    private static final String SELECTED = System.getProperty("lost.cases", ".*");
 
     @TempDir
     private Path directory;
 
-    private static ControlPlane open(String kind) {
-        return kind.equals("kubeadm") ? ControlPlanes.stacked() : ControlPlanes.external(DebianSuite.TRIXIE);
+    @TestFactory
+    @Order(1)
+    Stream<DynamicTest> servesAgainUnderSystemd() {
+        return new Cases(ControlPlanes.external(DebianSuite.TRIXIE), directory).create();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"kubeadm", "systemd"})
-    void doctorLeadsFromAnyHostNameToServingCluster(String kind) {
-        var cluster = open(kind);
-        var nodes = cluster.fleet().nodes();
-        var harness = FaultTestHarness.create(cluster, directory);
-        var owner = new SingleHostOperator(cluster.fleet(), directory.resolve("first"));
-        var restore = owner.buildArguments(
-                nodes.getFirst(), "apply", "restore", "-y", "--json", "-e", "snapshot=" + harness.snapshot());
-        // Only the first restore changes the member lists, so it has more journal records than the later ones.
-        new CliRunner(owner.state()).run(restore).expect(ExitCode.DONE);
-        cluster.awaitSettled();
-        var steps =
-                CrashPoint.parseAll(new CliRunner(owner.state())
-                                .run(restore)
-                                .expect(ExitCode.DONE)
-                                .stdout())
-                        .stream()
-                        .filter(point -> point.kind().matches("step-began|run-committed"))
-                        .toList();
-        assertThat(steps).hasSizeGreaterThan(10);
+    @TestFactory
+    @Order(2)
+    Stream<DynamicTest> servesAgainOnKubeadm() {
+        return new Cases(ControlPlanes.stacked(), directory).create();
+    }
 
-        for (int index = STRIDE - 1; index < steps.size(); index += STRIDE) {
+    private record Cases(ControlPlane cluster, FaultTestHarness harness, Path directory) {
+        Cases(ControlPlane cluster, Path directory) {
+            this(cluster, FaultTestHarness.create(cluster, directory), directory);
+        }
+
+        Stream<DynamicTest> create() {
+            var planning = directory.resolve("plan");
+            var plan = new CliRunner(planning).run(buildRestoreArguments(planning, "plan"));
+            int steps = (int) Pattern.compile("(?m)^ ?\\d+\\. ")
+                    .matcher(plan.stdout())
+                    .results()
+                    .count();
+            assertThat(steps).as("the steps in%n%s", plan).isGreaterThan(10);
+
+            return Stream.concat(
+                            IntStream.rangeClosed(1, steps)
+                                    .mapToObj(step ->
+                                            DynamicTest.dynamicTest("kill-" + step, () -> killAndTakeOver(step))),
+                            IntStream.rangeClosed(1, steps)
+                                    .mapToObj(step -> DynamicTest.dynamicTest("fill-" + step, () -> fillDisk(step))))
+                    .filter(test -> test.getDisplayName().matches(SELECTED));
+        }
+
+        private List<String> buildRestoreArguments(Path state, String command, String... options) {
+            var arguments = new SingleHostOperator(cluster.fleet(), state)
+                    .buildArguments(
+                            cluster.fleet().nodes().getFirst(),
+                            command,
+                            "restore",
+                            "-e",
+                            "snapshot=" + harness.snapshot());
+            return Stream.concat(arguments.stream(), Stream.of(options)).toList();
+        }
+
+        /** Every host is asked, and the hosts take turns in supplying the command that is run. */
+        private void killAndTakeOver(int step) {
             cluster.awaitSettled();
-            var run = new CliRunner(directory.resolve("lost-" + index))
-                    .runAndKillAfter(steps.get(index).number(), restore)
+            var marker = cluster.writeUniqueObject("after");
+            // No later command gets this state directory. The first result of a step arrives while other hosts are
+            // still at
+            // work.
+            var lost = directory.resolve("lost-" + step);
+            var run = new CliRunner(lost)
+                    .runAndKillAfter(
+                            matchRecord("action-ended|step-ended|commit-began", step),
+                            buildRestoreArguments(lost, "apply", "-y", "--json"))
                     .runId();
+            try {
+                var command = takeOver(run, step);
 
-            var commands = new ArrayList<List<String>>();
-            for (var node : nodes) {
-                var colleague = new SingleHostOperator(cluster.fleet(), directory.resolve(node.name() + "-" + index));
-                commands.add(colleague.askDoctor(node, "rollback|resume"));
-                assertThat(colleague.run(node, "runs").expect(ExitCode.DONE).stdout())
-                        .contains("runbook resume " + run);
+                assertServes(marker, command.equals("rollback"));
+            } catch (AssertionError e) {
+                endRunForNextCase(lost, run);
+                throw e;
             }
-            assertThat(commands)
-                    .as("%s", steps.get(index))
-                    .allSatisfy(command ->
-                            assertThat(command).startsWith(commands.getFirst().getFirst(), run));
-            var command = new ArrayList<>(commands.get(index % nodes.size()));
+        }
+
+        /** Returns the name of the command that {@code doctor} has printed. */
+        private String takeOver(String run, int step) {
+            var nodes = cluster.fleet().nodes();
+            var colleagues = nodes.stream()
+                    .map(node -> new SingleHostOperator(cluster.fleet(), directory.resolve(node.name() + "-" + step)))
+                    .toList();
+            var commands = IntStream.range(0, nodes.size())
+                    .mapToObj(index -> colleagues.get(index).askDoctor(nodes.get(index), "rollback|resume"))
+                    .toList();
+            int turn = step % nodes.size();
+            var command = new ArrayList<>(commands.get(turn));
+            assertThat(commands).allSatisfy(printed -> assertThat(printed).startsWith(command.getFirst(), run));
+            var listing = new SingleHostOperator(cluster.fleet(), directory.resolve("runs-" + step))
+                    .run(nodes.get(turn), "runs");
+            assertThat(listing.expect(ExitCode.DONE).stdout()).contains("runbook resume " + run);
+
             command.add("-y");
-            new CliRunner(directory.resolve(nodes.get(index % nodes.size()).name() + "-" + index))
-                    .run(command)
-                    .expect(ExitCode.DONE);
-
-            assertServes(cluster, harness);
+            var result =
+                    new CliRunner(colleagues.get(turn).state()).run(command).expect(ExitCode.DONE);
+            System.out.printf("step %d: runbook %s%n%s%n", step, String.join(" ", command), result);
+            return command.getFirst();
         }
-    }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"kubeadm", "systemd"})
-    void finishesOrRollsBackWhenDiskOfControllerFills(String kind) throws IOException {
-        var cluster = open(kind);
-        var harness = FaultTestHarness.create(cluster, directory);
-        var text = Files.readString(CliRunner.shippedRunbook("restore.yml"));
-        var steps = text.lines().filter(line -> line.startsWith("  - name: ")).toList();
+        private void endRunForNextCase(Path state, String run) {
+            var program = new CliRunner(state);
+            if (program.run(cluster.argumentsForRun("rollback", run)).exitCode() != 0) {
+                program.run(cluster.argumentsForRun("resume", run));
+            }
+        }
 
-        for (int index = STRIDE - 1; index < steps.size(); index += STRIDE) {
+        private void fillDisk(int step) throws IOException {
             cluster.awaitSettled();
-            var disk = new SmallDisk(Files.createDirectory(directory.resolve("disk-" + index)));
-            var runbook = RunbookText.shipped("restore.yml")
-                    .replace(
-                            steps.get(index) + "\n",
-                            "  - " + disk.formatFillingStep("localhost") + "\n" + steps.get(index) + "\n")
-                    .writeTo(directory.resolve("runbook-" + index));
+            var marker = cluster.writeUniqueObject("after");
+            var disk = new SmallDisk(Files.createDirectory(directory.resolve("disk-" + step)));
 
-            var result = disk.run(
-                    "200m", cluster.applyArguments(runbook, LoginAccount.ROOT, "snapshot=" + harness.snapshot()));
+            var result = disk.runAndFillAfter(
+                    matchRecord("step-began|commit-began", step),
+                    "100m",
+                    buildRestoreArguments(disk.state(), "apply", "-y", "--json"));
 
-            assertThat(result.exitCode())
-                    .as("%s%n%s", steps.get(index), result)
-                    .isIn(ExitCode.DONE.number(), ExitCode.ROLLED_BACK.number());
-            assertServes(cluster, harness);
+            System.out.printf("disk full at step %d: exit status %d%n%s%n", step, result.exitCode(), result.stderr());
+            assertThat(result.exitCode()).as("%s", result).isIn(ExitCode.DONE.number(), ExitCode.ROLLED_BACK.number());
+            assertServes(marker, result.exitCode() == ExitCode.ROLLED_BACK.number());
         }
-    }
 
-    private static void assertServes(ControlPlane cluster, FaultTestHarness harness) {
-        cluster.awaitHealthy();
-        assertThat(cluster.objectPresence(harness.before())).isEqualTo(cluster.sameForAllNodes(true));
-        assertThat(ControlPlaneState.readLocks(cluster)).isEqualTo(cluster.sameForAllNodes(""));
+        private static String matchRecord(String types, int step) {
+            return "^\\{\"type\":\"(" + types + ")\".*?\"step\":" + step + "\\b";
+        }
+
+        /** The marker is an object that the snapshot lacks. */
+        private void assertServes(String marker, boolean isRolledBack) {
+            cluster.awaitHealthy();
+            assertThat(cluster.objectPresence(harness.before())).isEqualTo(cluster.sameForAllNodes(true));
+            assertThat(cluster.objectPresence(marker)).isEqualTo(cluster.sameForAllNodes(isRolledBack));
+            assertThat(ControlPlaneState.readLocks(cluster)).isEqualTo(cluster.sameForAllNodes(""));
+        }
     }
 }

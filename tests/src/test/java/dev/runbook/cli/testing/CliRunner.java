@@ -120,6 +120,11 @@ public record CliRunner(Path state) {
 
     /** Runs the CLI and kills it after it has written the given number of journal records. */
     public CliResult runAndKillAfter(int record, List<String> arguments) {
+        return runAndKillAfter(Integer.toString(record), arguments);
+    }
+
+    /** Runs the CLI and kills it after the first journal record in which a regular expression is found. */
+    public CliResult runAndKillAfter(String record, List<String> arguments) {
         var result = startWithCrashPoint(record, "kill", arguments).awaitResult(TIMEOUT);
         assertThat(result.exitCode())
                 .as("exit code after kill -9 of%n%s", result)
@@ -138,11 +143,12 @@ public record CliRunner(Path state) {
 
     /** Like {@link #startAndPauseAfter}, but in a process. */
     public CliProcess startProcessAndPauseAfter(int record, List<String> arguments) {
-        return startWithCrashPoint(record, "hold", arguments).awaitLine(TIMEOUT, RunningCommand.PAUSED_MESSAGE);
+        return startWithCrashPoint(Integer.toString(record), "hold", arguments)
+                .awaitLine(TIMEOUT, RunningCommand.PAUSED_MESSAGE);
     }
 
-    private CliProcess startWithCrashPoint(int record, String action, List<String> arguments) {
-        var allArguments = new ArrayList<>(List.of(Integer.toString(record), action));
+    private CliProcess startWithCrashPoint(String record, String action, List<String> arguments) {
+        var allArguments = new ArrayList<>(List.of(record, action));
         allArguments.addAll(arguments);
         return start(CrashPointMain.class, allArguments);
     }
@@ -186,7 +192,11 @@ public record CliRunner(Path state) {
 
     /** Runs the CLI through a wrapper command that execs it. */
     public CliResult runUnder(List<String> wrapper, List<String> arguments) {
-        return start(Main.class, arguments, builder -> {
+        return runUnder(wrapper, Main.class, arguments);
+    }
+
+    CliResult runUnder(List<String> wrapper, Class<?> main, List<String> arguments) {
+        return start(main, arguments, builder -> {
                     var command = new ArrayList<>(wrapper);
                     command.addAll(
                             builder.command().subList(2, builder.command().size()));

@@ -3,6 +3,7 @@ package dev.runbook.cli.testing;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Predicate;
 
 /**
  * Forwards output lines, and runs an action right after a given number of journal records.
@@ -13,9 +14,16 @@ import java.nio.charset.StandardCharsets;
 final class RecordCounter extends ByteArrayOutputStream {
     private final PrintStream out;
     private final Runnable action;
+    private final Predicate<String> isCounted;
     private int remaining;
 
     RecordCounter(PrintStream out, int last, Runnable action) {
+        this(out, _ -> true, last, action);
+    }
+
+    /** Counts only the records that match. */
+    RecordCounter(PrintStream out, Predicate<String> isCounted, int last, Runnable action) {
+        this.isCounted = isCounted;
         this.out = out;
         this.action = action;
         this.remaining = last;
@@ -32,7 +40,7 @@ final class RecordCounter extends ByteArrayOutputStream {
         writeBytes(text.substring(end + 1).getBytes(StandardCharsets.UTF_8));
         for (var line : text.substring(0, end).split("\n", -1)) {
             out.println(line);
-            if (CrashPoint.isRecord(line) && --remaining == 0) {
+            if (CrashPoint.isRecord(line) && isCounted.test(line) && --remaining == 0) {
                 out.flush();
                 action.run();
             }
