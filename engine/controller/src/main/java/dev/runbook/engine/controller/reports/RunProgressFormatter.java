@@ -76,9 +76,7 @@ public final class RunProgressFormatter {
 
     private final Set<String> undoneHosts = new HashSet<>();
 
-    private final Set<Note> printedNotes = new HashSet<>();
-
-    private record Note(int step, String host, String line) {}
+    private final ActionNotes notes = new ActionNotes();
 
     private record HostProgress(int finished, int total, Duration elapsed) {}
 
@@ -104,8 +102,9 @@ public final class RunProgressFormatter {
     /** Returns the progress lines to print for a journal event. Many events produce no output. */
     public List<String> render(RunEvent event) {
         var endedTasks = tasks.accept(event);
+        var all = new ArrayList<>(event instanceof RunEvent.ActionEnded ? List.<String>of() : takeNotes());
+        all.addAll(renderCleanup(event));
         var lines = renderEvent(event);
-        var all = new ArrayList<>(renderCleanup(event));
         if (tasks.isPlaybook()) {
             all.addAll(renderTasks(endedTasks));
             all.addAll(selectLinesOfPlaybook(event, lines));
@@ -153,7 +152,8 @@ public final class RunProgressFormatter {
      * @param causeInResult the cause that the result describes. Any other cause is rendered here.
      */
     public List<String> finish(Optional<RunEvent.StopCause> causeInResult) {
-        var lines = renderTasks(tasks.finish());
+        var lines = takeNotes();
+        lines.addAll(renderTasks(tasks.finish()));
         lines.addAll(renderWithheldCause(causeInResult));
         return lines;
     }
@@ -237,26 +237,20 @@ public final class RunProgressFormatter {
                         + ", according to " + resolved.by() + nameAction(resolved));
             // The message of a task that has yet to end, such as a pause, cannot wait for the result of that task.
             case RunEvent.ActionEnded ended
-            when tasks.isPlaybook() ->
-                tasks.findTaskOf(ended.step()).isPresent()
-                        ? List.of()
-                        : renderNote(ended.step(), ended.host(), ended.result());
-            case RunEvent.ActionEnded ended ->
-                Stream.of(
-                                renderNote(ended.step(), ended.host(), ended.result()),
-                                renderActionResult(ended),
-                                verbosity == Verbosity.DETAILED
-                                        ? renderCommandOutput(ended.result())
-                                        : List.<String>of())
-                        .flatMap(List::stream)
-                        .toList();
+            when tasks.isPlaybook() -> {
+                if (tasks.findTaskOf(ended.step()).isEmpty()) {
+                    notes.add(ended);
+                }
+                yield notes.take(style);
+            }
+            case RunEvent.ActionEnded ended -> renderAction(ended);
             case RunEvent.StepsReleased _, RunEvent.StepsWithdrawn _ -> List.of();
             case RunEvent.StepEnded _, RunEvent.RunCommitted _, RunEvent.RunEnded _ -> List.of();
             case RunEvent.CommitBegan commit ->
                 List.of(formatStepHeading(commit.step()) + style.yellow("Commit: " + PlanFormatter.COMMIT_NOTE));
 
             case RunEvent.RetryBegan _ -> {
-                printedNotes.clear();
+                notes.allowRepetition();
                 yield List.of(style.yellow("Retrying the steps after the last checkpoint."));
             }
             case RunEvent.StepUndoBegan began when namesTasks() -> renderUndoOfTask(began);
@@ -468,15 +462,29 @@ public final class RunProgressFormatter {
                         ended.host(), style.red("not undone"), ended.result().took()));
     }
 
-    /** Omits a line that the step has printed for the host, because the actions for the files of a tree share a note. */
-    private List<String> renderNote(int step, String host, ActionResult result) {
-        return result instanceof ActionResult.SuccessResult success
-                ? success.note().stream()
-                        .flatMap(String::lines)
-                        .filter(line -> printedNotes.add(new Note(step, host, line)))
-                        .map(line -> "        " + host + ": " + style.yellow(line))
-                        .toList()
-                : List.of();
+    /** A note waits for the hosts that may still report it too, unless other lines have to follow it. */
+    private List<String> renderAction(RunEvent.ActionEnded ended) {
+        notes.add(ended);
+        var lines = new ArrayList<>(renderActionResult(ended));
+        if (verbosity == Verbosity.DETAILED) {
+            lines.addAll(renderCommandOutput(ended.result()));
+        }
+        var busyHosts = hosts.entrySet().stream()
+                .filter(host -> host.getValue().finished() < host.getValue().total())
+                .map(Map.Entry::getKey);
+        if (!lines.isEmpty() || busyHosts.allMatch(notes::areSharedBy)) {
+            lines.addAll(0, takeNotes());
+        }
+        return lines;
+    }
+
+    private List<String> takeNotes() {
+        var lines = notes.take(style);
+        if (!lines.isEmpty()) {
+            lines.addAll(0, withheldHeading);
+            withheldHeading = List.of();
+        }
+        return lines;
     }
 
     /** Returns the indented output of a successful command, including an exit status other than 0. */

@@ -3,6 +3,9 @@ package dev.runbook.engine.controller.reports;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.GoldenFiles;
+import dev.runbook.api.action.Action;
+import dev.runbook.api.action.ControllerEvaluatedAction;
+import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.engine.formats.text.OutputStyle;
@@ -10,10 +13,12 @@ import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.text.MultiHostOutputLine;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -103,6 +108,40 @@ class RunReportsTest {
 
         progress.setVerbosity(RunProgressFormatter.Verbosity.DETAILED);
         assertThat(progress.render(skipped)).containsExactly("[ 3/4] Raise the quota  (skipped)");
+    }
+
+    @Test
+    void printsNoteOnceForAllHostsThatShareIt() {
+        var actions = List.<Action>of(new ControllerEvaluatedAction.PrintMessage("message"));
+        var progress = new RunProgressFormatter(OutputStyle.PLAIN, 1);
+        var _ = progress.render(new RunEvent.StepIntended(
+                Instant.EPOCH,
+                0,
+                "Restore",
+                "restore",
+                Set.of(),
+                Map.of("cp1", actions, "cp2", actions, "cp3", actions)));
+
+        assertThat(progress.render(endWithNote("cp3", "slow"))).isEmpty();
+        assertThat(progress.render(endWithNote("cp2", "other"))).isEmpty();
+        assertThat(progress.render(endWithNote("cp1", "slow")))
+                .containsExactly("        cp1, cp3: slow", "        cp2: other");
+    }
+
+    @Test
+    void printsWaitingNoteWhenRunStops() {
+        var actions = List.<Action>of(new ControllerEvaluatedAction.PrintMessage("message"));
+        var progress = new RunProgressFormatter(OutputStyle.PLAIN, 1);
+        var _ = progress.render(new RunEvent.StepIntended(
+                Instant.EPOCH, 0, "Restore", "restore", Set.of(), Map.of("cp1", actions, "cp2", actions)));
+
+        assertThat(progress.render(endWithNote("cp1", "slow"))).isEmpty();
+        assertThat(progress.finish(Optional.empty())).containsExactly("        cp1: slow");
+    }
+
+    private static RunEvent endWithNote(String host, String note) {
+        return new RunEvent.ActionEnded(
+                Instant.EPOCH, 0, host, 0, new ActionResult.SuccessResult(Duration.ZERO, Optional.of(note)));
     }
 
     @Test
