@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,6 +58,8 @@ class ValidateAgreesWithPlanTest {
     @TempDir
     private Path directory;
 
+    private final SoftAssertions softly = new SoftAssertions();
+
     private int refusals;
 
     @Test
@@ -67,6 +70,7 @@ class ValidateAgreesWithPlanTest {
         compare(RESTORE, "finally: [debug: '{{ undefined_variable }}']");
         compare(insert(INSERTIONS.get(1), 0), "");
 
+        softly.assertAll();
         assertThat(refusals).isGreaterThan(10);
     }
 
@@ -84,6 +88,7 @@ class ValidateAgreesWithPlanTest {
             }
         }
 
+        softly.assertAll();
         assertThat(refusals).isGreaterThan(80);
     }
 
@@ -112,12 +117,12 @@ class ValidateAgreesWithPlanTest {
 
         refusals += validated.isEmpty() ? 0 : 1;
         if (planned.isEmpty() || !NEEDS_FACTS.containsAll(planned)) {
-            assertThat(validated.isEmpty())
+            softly.assertThat(validated.isEmpty())
                     .as("validate %s, plan %s in%n%s", validated, planned, text)
                     .isEqualTo(planned.isEmpty());
-            assertThat(validated).as(text).containsAll(planned);
+            softly.assertThat(validated).as(text).containsAll(planned);
         }
-        assertThat(withoutInput.isEmpty())
+        softly.assertThat(withoutInput.isEmpty())
                 .as("without the input %s, with it %s in%n%s", withoutInput, validated, text)
                 .isEqualTo(validated.isEmpty());
     }

@@ -168,10 +168,13 @@ public record RunbookValidator(Catalog catalog) {
             ControllerFileAccess files,
             boolean checksFiles) {
         var problems = new ArrayList<>(new FactFreeCheck(catalog, all, RUN, files).check(context));
+        if (problems.isEmpty()) {
+            problems.addAll(checkStepsOnController(first, files));
+        }
         if (checksFiles) {
             problems.addAll(checkLocalFiles(first, files));
         }
-        return problems.isEmpty() ? checkStepsOnController(first, files) : problems;
+        return problems;
     }
 
     private List<Problem> checkLocalFiles(LoadedRunbook loaded, ControllerFileAccess files) {
