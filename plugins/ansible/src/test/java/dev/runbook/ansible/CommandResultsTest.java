@@ -401,6 +401,7 @@ class CommandResultsTest extends LocalShellsTestBase {
         not-supported    | steps: [{copy: {dest: /tmp/x, content: x}, on_failure: continue}]
         not-supported    | steps: [{debug: x}]; finally: [{copy: {dest: /tmp/x, content: x}}]
         not-supported    | steps: [{debug: x}]; finally: [{hosts: a, debug: x}]
+        not-supported    | steps: [{command: {argv: [id], read_only: true}, register: r}]; finally: [{command: {argv: [echo, "{{ r.stdout }}"]}}]
         assertion-failed | steps: [{assert: {that: inventory_hostname == "a"}}]
         unknown-field     | steps: [{debug: x}]; probes: {p: {hosts: a, argv: ["false"]}}
         """)

@@ -11,6 +11,7 @@ import dev.runbook.engine.language.inventory.pattern.HostPattern;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The rules for the steps under {@code finally}, which run locally after the outcome of a run is known. */
 public final class FinallyStepValidator {
@@ -51,14 +52,22 @@ public final class FinallyStepValidator {
                     "remove the field");
         }
         var parameters = step.call().resolveStaticParameters(inputs);
-        return parameters.field("undo").items().isEmpty()
-                        && parameters.field("changes").items().isEmpty()
-                        && parameters.field("restarts").items().isEmpty()
-                ? Optional.empty()
-                : createUnsupportedStepProblem(
+        if (Stream.of("undo", "changes", "restarts")
+                .anyMatch(name -> !parameters.field(name).items().isEmpty())) {
+            return createUnsupportedStepProblem(
+                    step,
+                    "a command in the \"finally\" section must not set \"undo\" or \"restarts\"",
+                    "remove \"undo\" and \"restarts\", and set `irreversible: true`");
+        }
+        // A step that uses a result is bound only when the run ends, which is too late for this error.
+        return type.equals("command")
+                        && parameters.field("read_only").hasValue(false)
+                        && parameters.field("irreversible").hasValue(false)
+                ? createUnsupportedStepProblem(
                         step,
-                        "a command in the \"finally\" section must not set \"undo\" or \"restarts\"",
-                        "remove \"undo\" and \"restarts\", and set `irreversible: true`");
+                        "a command in the \"finally\" section must declare whether it changes anything",
+                        "set `irreversible: true` or `read_only: true`")
+                : Optional.empty();
     }
 
     private static Optional<Problem> createUnsupportedStepProblem(Step step, String summary, String hint) {
