@@ -128,7 +128,7 @@ public final class PlaybookRun {
             runPlays();
             return stages.finishForecast(sources.inventory().listUsedHosts(), files.listDocumentsAndTemplates());
         } catch (TaskUser.EscalationNeededException e) {
-            return new Forecast(List.of(), Map.of(), List.of(), List.of(), List.of(), true);
+            return new Forecast(List.of(), Map.of(), List.of(), List.of(), List.of(), true, Set.of());
         }
     }
 

@@ -29,16 +29,6 @@ public record Forecast(
         List<Path> sources,
         boolean needsEscalation,
         Set<String> finallyVariables) {
-    /** Creates a forecast whose tasks define nothing for the {@code finally} section. */
-    public Forecast(
-            List<Step> steps,
-            Map<Integer, Progress.Boundary> boundaries,
-            List<InventoryHost> hosts,
-            List<Problem> problems,
-            List<Path> sources,
-            boolean needsEscalation) {
-        this(steps, boundaries, hosts, problems, sources, needsEscalation, Set.of());
-    }
     /** The role of a command without an undo whose arguments are unknown. */
     public static final StepExecutionRole LACKS_UNDO = new StepExecutionRole("LACKS_UNDO");
 
@@ -49,7 +39,8 @@ public record Forecast(
     public static final StepExecutionRole DECLARED_UNCHANGED = new StepExecutionRole("DECLARED_UNCHANGED");
 
     /** The forecast of a run that has only one stage. */
-    public static final Forecast NONE = new Forecast(List.of(), Map.of(), List.of(), List.of(), List.of(), false);
+    public static final Forecast NONE =
+            new Forecast(List.of(), Map.of(), List.of(), List.of(), List.of(), false, Set.of());
 
     /** Returns whether a step stands for a task that may change its hosts, but whose arguments are unknown. */
     public static boolean isUnknownChange(Step step) {
