@@ -57,6 +57,16 @@ class FullControllerDiskTest {
     }
 
     @Test
+    void rollsBackOtherHostsIfCommandOnLocalhostNeedsDisk() throws IOException {
+        var write = "[sh, -c, 'head -c 1000000 /dev/zero >" + directory.resolve("state/silence") + "']";
+
+        var result = apply("2m", "{hosts: localhost, command: {argv: " + write + ", undo: " + write + "}}");
+
+        assertThat(result.expect(ExitCode.STUCK).stdout()).contains("Remaining undo actions:", "localhost: ");
+        assertThat(directory).isDirectoryNotContaining("glob:**/changed-*");
+    }
+
+    @Test
     void doesNotStartWithoutRoomForRestOfJournal() throws IOException {
         var result = apply("200k", "commit:");
 
