@@ -79,6 +79,6 @@ public record StageContext(
                 boundary.position(),
                 "unsafe-stage-boundary",
                 "a stage cannot end " + when + ", but " + boundary.reason(),
-                "obtain the value before the steps that change the cluster. If it already comes from there, use it once before those steps, for example in an `assert`. Otherwise, move the task into a separate run. To wait for a condition, use `wait-for`");
+                "move the step that supplies the value before the first step that prepares or changes the cluster, such as `restore`. If the value exists only later, move the task into a separate run. To wait for a condition, use `wait-for`");
     }
 }
