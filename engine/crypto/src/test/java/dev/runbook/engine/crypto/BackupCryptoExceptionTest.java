@@ -47,7 +47,7 @@ class BackupCryptoExceptionTest {
 
     @Test
     void reportsMissingOrWrongPassphrase() throws IOException {
-        var encoded = ("age-encryption.org/v1\n-> scrypt " + "A".repeat(22) + " 18\n" + "A".repeat(43) + "\n--- "
+        var encoded = ("age-encryption.org/v1\n-> scrypt " + "A".repeat(22) + " 10\n" + "A".repeat(43) + "\n--- "
                         + "A".repeat(43) + "\n" + "x".repeat(64))
                 .getBytes(ISO_8859_1);
         assertThat(captureFailure(() -> read(encoded, KEY.identities())))
@@ -56,7 +56,7 @@ class BackupCryptoExceptionTest {
                         () -> read(encoded, AgeDecryptionKeys.NONE.withPassphrase(new SensitiveString("wrong")))))
                 .startsWith("WRONG_KEY: prod.db cannot be decrypted: the passphrase is incorrect");
         var forged =
-                new String(encoded, ISO_8859_1).replaceFirst(" 18\n", " 30\n").getBytes(ISO_8859_1);
+                new String(encoded, ISO_8859_1).replaceFirst(" 10\n", " 30\n").getBytes(ISO_8859_1);
         assertThat(captureFailure(
                         () -> read(forged, AgeDecryptionKeys.NONE.withPassphrase(new SensitiveString("right")))))
                 .startsWith("UNSUPPORTED: prod.db has an scrypt work factor of 30");

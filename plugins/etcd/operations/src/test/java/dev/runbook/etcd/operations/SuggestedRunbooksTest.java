@@ -137,6 +137,8 @@ class SuggestedRunbooksTest {
             var facts = state == State.RESTORED_ALONE ? FactEdits.recordChoice(broken, hosts.getFirst()) : broken;
             var plans = new SamplePlans(directory, state == State.HOST_DOWN ? healthy : facts);
             var subject = facts.hosts().containsKey(hosts.getLast()) ? hosts.getLast() : hosts.getFirst();
+            // Many problems suggest the same command.
+            var suggestedPlans = new HashMap<List<String>, Planner.PlanningResult>();
             for (var runbook : List.of("backup", "maintain", "upgrade-etcd", "rejoin", "add-member", "remove-member")) {
                 for (var problem : problems(plan(plans, facts, runbook, subject))) {
                     for (var suggestion :
@@ -146,8 +148,11 @@ class SuggestedRunbooksTest {
                         var member = Optional.ofNullable(suggestion.group(2))
                                 .filter(name -> !name.equals("HOST"))
                                 .orElse(hosts.getLast());
-                        if (plan(plans, facts, suggestion.group(1), member)
-                                instanceof Planner.PlanningResult.RejectedPlan(var causes)) {
+                        var command = List.of(suggestion.group(1), member);
+                        if (!suggestedPlans.containsKey(command)) {
+                            suggestedPlans.put(command, plan(plans, facts, suggestion.group(1), member));
+                        }
+                        if (suggestedPlans.get(command) instanceof Planner.PlanningResult.RejectedPlan(var causes)) {
                             refused.add(subject + ": " + runbook + " reports " + problem.code() + " and suggests "
                                     + suggestion.group()
                                     + "`, which reports "
