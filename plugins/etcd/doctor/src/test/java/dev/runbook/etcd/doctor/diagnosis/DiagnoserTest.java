@@ -102,11 +102,12 @@ class DiagnoserTest {
 
     @Test
     void restoresFromOnlySurvivorEvenIfBackupExists() {
-        assertCauses(
+        var diagnosis = assertCauses(
                 stacked().eraseData("cp2").eraseData("cp3").loseLeader().addBackup(400), ClusterStatus.OUTAGE, """
                 quorum is lost: it needs 2 members with intact data, and 1 is available
                   runbook apply restore-lost-quorum -i prod.yml
                 """);
+        assertThat(diagnosis.verdict()).contains("etcd has no quorum", "API servers ready: 0 of 3");
     }
 
     @Test
