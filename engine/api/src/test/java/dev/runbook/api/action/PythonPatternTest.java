@@ -37,7 +37,7 @@ class PythonPatternTest {
             print(','.join('-' if g is None else '=' + (g.encode() if mode == b'text' else g).hex() for g in groups))
         """;
 
-    /** Patterns that only templates or only file steps used to accept. */
+    /** Patterns that both templates and file steps must accept. */
     private static final List<String> ACCEPTED = List.of(
             "(?>a+)b",
             "a*+b",

@@ -160,10 +160,7 @@ class RestrictedMemberAccessTest {
         assertThat(expectUnreachable(access()).reason()).isEqualTo(MemberUnreachableReason.NOTHING_LISTENS);
     }
 
-    /**
-     * Regression test: the second of two wait actions sent an empty script, which terminated the remote shell and
-     * caused a hang.
-     */
+    /** An empty script for the second of two wait actions would terminate the remote shell, and the run would hang. */
     @Test
     void keepsRemoteShellOpenBetweenConsecutiveWaitActions() throws Exception {
         // A hang lasts longer than the timeout of the test.

@@ -153,7 +153,7 @@ class HashComparisonTest {
         assertDifferent(compareBeforeBackup(idleMember(1), behind, idleMember(1)));
     }
 
-    /** Regression test: after 1.5 GB of writes, HashKV requests timed out and caused the backup to fail. */
+    /** A HashKV request can time out on a large and busy database, whose backup is still usable. */
     @Test
     void failsBackupOnHashMismatchButNotOnTimeout() throws Exception {
         var slow = new FakeMember(9, "same", _ -> {

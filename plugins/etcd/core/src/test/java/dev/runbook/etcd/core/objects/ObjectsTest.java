@@ -207,7 +207,7 @@ class ObjectsTest {
                 .contains("aHVudGVyMg");
     }
 
-    /** Regression test for unredacted Secrets in clusters that share one etcd through {@code --etcd-prefix}. */
+    /** Secrets must also be redacted in clusters that share one etcd through {@code --etcd-prefix}. */
     @Test
     void recognizesObjectsUnderCustomPrefix() {
         assertThat(RegistryKey.of("/cluster1/secrets/shop/s")).isEqualTo(new RegistryKey("secrets", "shop", "s"));

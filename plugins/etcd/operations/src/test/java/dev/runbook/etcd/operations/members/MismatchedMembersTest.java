@@ -85,7 +85,7 @@ class MismatchedMembersTest {
                                 "8e9e05c52164694d", "default", List.of("http://localhost:2380"), false)))));
     }
 
-    /** Regression test for backups that failed after {@code member add} or a partial {@code kubeadm join}. */
+    /** A backup must succeed after {@code member add} or a partial {@code kubeadm join}. */
     @Test
     void warnsAboutMemberThatNeverStarted() throws IOException {
         for (var learner : List.of(true, false)) {
@@ -110,7 +110,7 @@ class MismatchedMembersTest {
         }
     }
 
-    /** Regression test. After {@code member update}, the hint used to suggest removing the healthy member. */
+    /** After {@code member update}, the hint must not suggest removing the healthy member. */
     @Test
     void identifiesMemberByIdRatherThanPeerUrl() throws IOException {
         var facts = editAllHosts(
@@ -294,10 +294,7 @@ class MismatchedMembersTest {
         }
     }
 
-    /**
-     * Regression test. After a manual restore without --initial-advertise-peer-urls, every backup was reported as
-     * belonging to another cluster.
-     */
+    /** After a manual restore without --initial-advertise-peer-urls, the member list differs from the configuration. */
     @Test
     void matchesSnapshotToClusterByPeerUrlsInMemberList() throws IOException {
         var facts = editAllHosts(

@@ -135,7 +135,7 @@ class LargeDataTest {
                 .allSatisfy(action -> assertThat(action.deadline()).isGreaterThan(SLOW_DISK_READ_TIME));
     }
 
-    /** Regression test for a rollback that timed out after two minutes while a member was reading 8 GB of data. */
+    /** A member can need more than two minutes to read 8 GB of data. */
     @ParameterizedTest
     @ValueSource(strings = {"stacked", "external"})
     void extendsRollbackDeadlineRegardlessOfStepTimeout(String layout) throws IOException {
