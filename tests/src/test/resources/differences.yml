@@ -146,7 +146,7 @@ language:
     warns: '- {hosts: all, gather_facts: false, tasks: [{block: [{command: id, run_once: true}], rescue: [debug: {}]}]}'
     unaffected: '- {hosts: all, gather_facts: false, tasks: [{command: id, run_once: true}]}'
     message: 'after a failure with `run_once`'
-  - difference: 'After a rescued failure with `any_errors_fatal`, all hosts continue, but [Ansible drops the healthy hosts](../../findings/ansible-rescue-drops-healthy-hosts.sh) from later plays.'
+  - difference: 'After a rescued failure with `any_errors_fatal`, all hosts continue, but Ansible drops the healthy hosts from later plays.'
     warns: '- {hosts: all, gather_facts: false, any_errors_fatal: true, tasks: [{block: [command: id], rescue: [debug: {}]}]}'
     unaffected: '- {hosts: all, gather_facts: false, any_errors_fatal: true, tasks: [command: id]}'
     message: 'after a `rescue` with `any_errors_fatal`'
