@@ -40,11 +40,15 @@ class ContainerRuntimesTest {
                     "runbook apply drill HOSTS -e snapshot=backup.db -e members=1 -e present=/before --details");
             assertThat(drill.stdout()).contains(kind == RuntimeKind.PODMAN ? "podman run " : "ctr run ");
 
-            // Revision 3 is the last good one. The restore of the replayed snapshot is an ordinary one.
+            // Revision 3 is the last good one.
             fleet.putKey("/after", "backup");
             fleet.putKey("/after", "accident");
             shell.run("runbook apply restore HOSTS -e snapshot=backup.db -e until=3");
             assertThat(fleet.getValue("/after")).contains("backup");
+
+            shell.run("runbook apply restore HOSTS -e snapshot=backup.db");
+            assertThat(fleet.getValue("/before")).contains("backup");
+            assertThat(fleet.getValue("/after")).isEmpty();
 
             recoverFromCrash(fleet, shell);
             assertThat(fleet.getValue("/before")).contains("backup");
