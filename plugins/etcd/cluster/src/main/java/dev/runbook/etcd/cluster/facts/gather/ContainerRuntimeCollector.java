@@ -33,7 +33,10 @@ record ContainerRuntimeCollector(CachingHostQueryClient host, Map<String, HostQu
     /** Prints the possible clients on one line, and the endpoint on the next. */
     static final HostQuery RUNTIME = new RuntimeQuery("rb_print_runtime", List.of());
 
-    /** This version splits a mount at its commas, and takes the flags of the tool for its own (containerd 14181, 14208). */
+    /**
+     * The ctr of containerd 2.4.0 splits a mount at its commas, and takes the flags of the tool for its own (containerd
+     * issues 14181 and 14208).
+     */
     private static final Pattern BROKEN_CTR = Pattern.compile("[ v]2\\.4\\.0(?!\\d|-beta)");
 
     private record RuntimeQuery(String function, List<String> arguments) implements PluginQuery {
