@@ -71,6 +71,12 @@ public record MemberFacts(
                         .findFirst());
     }
 
+    /** Returns the value of {@code --listen-peer-urls}, or etcd's default. */
+    public List<String> listenPeerUrls() {
+        var urls = flags.getOrDefault("listen-peer-urls", "").strip();
+        return List.of((urls.isEmpty() ? "http://localhost:2380" : urls).split("\\s*,\\s*"));
+    }
+
     /** Returns the data directory, followed by the WAL directory if it is separate. */
     public List<DataDirectoryFacts> listDirectories() {
         return Stream.concat(Stream.of(data), walDir.stream()).toList();

@@ -84,7 +84,7 @@ record PeerUrlChecks(ClusterView cluster, ShellCommandBuilder commands) {
 
     /** A probe cannot tell, because it counts the error that a plain port sends to a TLS client as a response. */
     private static boolean listensWithSchemeOf(MemberFacts member, List<String> urls) {
-        var listening = member.flags().getOrDefault("listen-peer-urls", "http://localhost:2380");
+        var listening = String.join(",", member.listenPeerUrls());
         return urls.stream().anyMatch(url -> listening.contains(url.startsWith("https:") ? "https:" : "http:"));
     }
 

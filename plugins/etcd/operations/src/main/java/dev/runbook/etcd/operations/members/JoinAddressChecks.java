@@ -11,7 +11,6 @@ import dev.runbook.etcd.core.config.EtcdUrl;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Refuses a join through addresses that cannot work. A single member never dials its own peer URL, so a wrong one goes
@@ -50,9 +49,7 @@ record JoinAddressChecks(HostFacts joining, MemberFacts member, LiveEtcdCluster 
     }
 
     private Optional<Problem> checkConfiguration(HostFacts host, MemberFacts own) {
-        var listening = Stream.of(
-                        own.flags().getOrDefault("listen-peer-urls", "").split("\\s*,\\s*"))
-                .toList();
+        var listening = own.listenPeerUrls();
         if (PeerUrls.isLoopbackOnly(own.peerUrls()) && !isListedAtRemoteUrl(own)) {
             return Optional.of(createLoopbackProblem(host, "initial-advertise-peer-urls", own.peerUrls()));
         }
@@ -71,10 +68,12 @@ record JoinAddressChecks(HostFacts joining, MemberFacts member, LiveEtcdCluster 
     }
 
     private Problem createLoopbackProblem(HostFacts host, String flag, List<String> urls) {
+        boolean isSet = host.member().orElse(member).flags().containsKey(flag);
         return Problem.onHost(
                 host.host(),
                 CODE,
-                "--" + flag + " is " + String.join(",", urls) + ", at which no other host can reach this member",
+                "--" + flag + (isSet ? " is " : " is not set, and defaults to ") + String.join(",", urls)
+                        + ", at which no other host can reach this member",
                 "set that flag to an address of the host, restart the member if it runs, and plan again");
     }
 

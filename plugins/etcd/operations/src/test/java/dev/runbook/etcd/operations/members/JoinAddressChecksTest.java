@@ -22,10 +22,12 @@ class JoinAddressChecksTest {
         https://192.0.2.9:2380, OWN,                    https://0.0.0.0:2380,   member update
         http://etcd1:2380,      OWN,                    https://0.0.0.0:2380,   member update
         OWN,                    OWN,                    https://127.0.0.1:2380, --listen-peer-urls
+        OWN,                    OWN,                    '',                     'is not set, and defaults to http://localhost:2380'
         OWN,                    http://localhost:2380,  https://0.0.0.0:2380,   --initial-advertise-peer-urls
         """)
     void refusesJoinThroughUrlThatCannotWork(String listed, String joiningUrl, String listening, String expected) {
-        var first = FactEdits.withFlag("listen-peer-urls", listening)
+        var first = FactEdits.editMember(own -> FactEdits.copy(
+                        own, Map.of("flags", listening.isEmpty() ? Map.of() : Map.of("listen-peer-urls", listening))))
                 .apply(SampleFacts.external().of("etcd1"));
         var id = first.memberStatus().orElseThrow().memberId();
         var url = listed.replace("OWN", first.member().orElseThrow().peerUrls().getFirst());
