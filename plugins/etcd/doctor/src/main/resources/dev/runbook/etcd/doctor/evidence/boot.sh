@@ -48,7 +48,10 @@ doctor_is_wanted_by_boot_target() { # unit
             path=$root/$target.target
             if [ -L "$path.wants/$1" ] || [ -L "$path.requires/$1" ] || [ -L "$path.upholds/$1" ]; then return 0; fi
             # A system extension, as on Flatcar, starts its units from a drop-in.
-            if [ -d "$path.d" ] && grep -RqsF -- "$1" "$path.d"; then return 0; fi
+            [ -d "$path.d" ] || continue
+            if grep -RhsE '^ *(Wants|Requires|Upholds|BindsTo) *=' "$path.d" | tr '= \t' '[\n*]' | grep -qxF -- "$1"; then
+                return 0
+            fi
         done
     done
     return 1
