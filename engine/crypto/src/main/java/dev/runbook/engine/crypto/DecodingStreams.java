@@ -21,7 +21,6 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -45,21 +44,12 @@ public final class DecodingStreams {
 
     private static final int BUFFER = 1 << 17;
 
-    private static final String ARMOR_START = "-----BEGIN AGE ENCRYPTED FILE-----";
-
     private DecodingStreams() {}
-
-    /** Returns whether a file that starts with these bytes is encrypted with age, in binary or ASCII-armored form. */
-    public static boolean hasAgeHeader(byte[] start) {
-        var text = new String(start, StandardCharsets.ISO_8859_1);
-        return text.startsWith("age-encryption.org/v1\n") || text.startsWith(ARMOR_START);
-    }
 
     /** Opens a file that must be compressed or encrypted. The name is used in error messages. */
     public static InputStream open(String name, InputStream source, AgeDecryptionKeys identities) throws IOException {
         var bytes = new BufferedInputStream(source, BUFFER);
-        if (!EnumSet.of(FileFormat.AGE, FileFormat.ZSTD, FileFormat.GZIP)
-                .contains(FileFormat.detect(FileFormat.peek(bytes)))) {
+        if (!EnumSet.of(FileFormat.AGE, FileFormat.ZSTD, FileFormat.GZIP).contains(FileFormat.detect(bytes))) {
             throw new BackupCryptoException(
                     FailureKind.UNRECOGNIZED_FORMAT,
                     name + " is not an age-encrypted or zstd-compressed file, or its header is corrupt",
@@ -72,11 +62,10 @@ public final class DecodingStreams {
     public static InputStream openEncodedOrPlain(String name, InputStream source, AgeDecryptionKeys identities)
             throws IOException {
         var bytes = new BufferedInputStream(source, BUFFER);
-        var start = FileFormat.peek(bytes);
-        if (!hasAgeHeader(start)) {
+        if (FileFormat.detect(bytes) != FileFormat.AGE) {
             return decompress(name, bytes);
         }
-        var factory = start[0] == ARMOR_START.charAt(0)
+        var factory = FileFormat.peek(bytes)[0] == '-'
                 ? new ArmoredDecryptingChannelFactory()
                 : new StandardDecryptingChannelFactory();
         return decompress(name, decrypt(name, bytes, identities, factory));
@@ -102,7 +91,7 @@ public final class DecodingStreams {
     }
 
     private static InputStream decompress(String name, BufferedInputStream bytes) throws IOException {
-        var format = FileFormat.detect(FileFormat.peek(bytes));
+        var format = FileFormat.detect(bytes);
         if (format != FileFormat.ZSTD && format != FileFormat.GZIP) {
             return bytes;
         }

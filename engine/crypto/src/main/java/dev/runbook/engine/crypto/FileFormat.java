@@ -44,8 +44,14 @@ public enum FileFormat {
         return detect(readStart(file).getBytes(StandardCharsets.ISO_8859_1));
     }
 
+    /** Detects the format without consuming the stream. */
+    public static FileFormat detect(BufferedInputStream stream) throws IOException {
+        return detect(peek(stream));
+    }
+
     public static FileFormat detect(byte[] start) {
-        if (DecodingStreams.hasAgeHeader(start)) {
+        var text = new String(start, StandardCharsets.ISO_8859_1);
+        if (text.startsWith("age-encryption.org/v1\n") || text.startsWith("-----BEGIN AGE ENCRYPTED FILE-----")) {
             return AGE;
         }
 

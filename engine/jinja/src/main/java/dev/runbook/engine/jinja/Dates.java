@@ -5,8 +5,15 @@ import static dev.runbook.engine.jinja.JinjaException.unsupported;
 import static dev.runbook.engine.jinja.Values.NONE;
 import static dev.runbook.engine.jinja.Values.asString;
 import static dev.runbook.engine.jinja.Values.isTrue;
+import static java.time.format.SignStyle.NOT_NEGATIVE;
+import static java.time.temporal.ChronoField.DAY_OF_MONTH;
+import static java.time.temporal.ChronoField.HOUR_OF_DAY;
+import static java.time.temporal.ChronoField.MINUTE_OF_HOUR;
+import static java.time.temporal.ChronoField.MONTH_OF_YEAR;
+import static java.time.temporal.ChronoField.NANO_OF_SECOND;
+import static java.time.temporal.ChronoField.SECOND_OF_MINUTE;
+import static java.time.temporal.ChronoField.YEAR;
 
-import dev.runbook.api.model.EvaluationGuard;
 import dev.runbook.engine.jinja.JinjaValue.Callable;
 import dev.runbook.engine.jinja.JinjaValue.DateTime;
 import java.time.DateTimeException;
@@ -17,19 +24,27 @@ import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.format.ResolverStyle;
 import java.time.temporal.ChronoField;
 import java.time.temporal.ChronoUnit;
-import java.util.HashMap;
+import java.time.temporal.TemporalField;
 import java.util.Locale;
-import java.util.regex.MatchResult;
+import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Parses and formats dates with the directives of strftime(3), in the C locale. */
 final class Dates {
     private static final Pattern FORMAT_PART = Pattern.compile("(?s)%.?|\\s+|[^%\\s]+");
-    private static final String MONTHS = "jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec";
     private static final long SECONDS_PER_DAY = Duration.ofDays(1).toSeconds();
+
+    /** The fields that make up a parsed date. Like Python, the parser ignores others, such as the day of the week. */
+    private static final Set<TemporalField> FIELDS =
+            Set.of(YEAR, MONTH_OF_YEAR, DAY_OF_MONTH, HOUR_OF_DAY, MINUTE_OF_HOUR, SECOND_OF_MINUTE, NANO_OF_SECOND);
+
+    private static final LocalDateTime DEFAULT_TIME = LocalDateTime.of(1900, 1, 1, 0, 0);
 
     private Dates() {}
 
@@ -121,52 +136,34 @@ final class Dates {
     /** The filter {@code to_datetime}. */
     static Object parse(Object value, Arguments arguments) {
         var format = asString(arguments.take("format", "%Y-%m-%d %H:%M:%S"));
-        var parts =
-                FORMAT_PART.matcher(format).results().map(MatchResult::group).toList();
-        var regex = new StringBuilder("(?i)");
-        parts.forEach(part -> regex.append('(').append(toRegex(part)).append(')'));
-        var matcher = Pattern.compile(regex.toString()).matcher(EvaluationGuard.addCheckpoints(asString(value)));
-        if (!matcher.matches()) {
-            throw invalid("the date does not have the format " + format);
-        }
-        var fields = new HashMap<String, Integer>();
-        for (int i = 0; i < parts.size(); i++) {
-            var text = matcher.group(i + 1);
-            switch (parts.get(i)) {
-                case "%b" -> fields.put("%m", MONTHS.indexOf(text.toLowerCase(Locale.ROOT)) / "jan|".length() + 1);
-                case "%f" -> fields.put("%f", Integer.valueOf(text + "0".repeat(9 - text.length())));
-                case "%Y", "%m", "%d", "%H", "%M", "%S" -> fields.put(parts.get(i), Integer.valueOf(text.strip()));
-                default -> {}
-            }
-        }
+        var parser = new DateTimeFormatterBuilder().parseCaseInsensitive();
+        FORMAT_PART.matcher(format).results().forEach(part -> appendParser(parser, part.group()));
+        FIELDS.forEach(field -> parser.parseDefaulting(field, DEFAULT_TIME.getLong(field)));
+        var formatter = parser.toFormatter(Locale.US)
+                .withResolverStyle(ResolverStyle.STRICT)
+                .withResolverFields(FIELDS);
         try {
-            return new DateTime(LocalDateTime.of(
-                    fields.getOrDefault("%Y", 1900),
-                    fields.getOrDefault("%m", 1),
-                    fields.getOrDefault("%d", 1),
-                    fields.getOrDefault("%H", 0),
-                    fields.getOrDefault("%M", 0),
-                    fields.getOrDefault("%S", 0),
-                    fields.getOrDefault("%f", 0)));
+            return new DateTime(LocalDateTime.parse(asString(value).replaceAll("\\s+", " "), formatter));
         } catch (DateTimeException _) {
-            throw invalid("the date does not exist");
+            throw invalid("the date does not exist, or does not have the format " + format);
         }
     }
 
-    private static String toRegex(String part) {
-        if (!part.startsWith("%")) {
-            return part.isBlank() ? "\\s+" : Pattern.quote(part);
-        }
-        return switch (part) {
-            case "%Y" -> "\\d{4}";
-            case "%m", "%H", "%M", "%S" -> "\\d\\d?";
-            case "%d" -> "[ \\d]?\\d";
-            case "%f" -> "\\d{1,6}";
-            case "%b" -> MONTHS;
-            case "%a" -> "mon|tue|wed|thu|fri|sat|sun";
-            case "%Z" -> "utc|gmt";
+    private static void appendParser(DateTimeFormatterBuilder parser, String part) {
+        switch (part) {
+            case "%Y" -> parser.appendValue(YEAR, 4);
+            case "%m" -> parser.appendValue(MONTH_OF_YEAR, 1, 2, NOT_NEGATIVE);
+            case "%d" -> parser.appendPattern("[ ]").appendValue(DAY_OF_MONTH, 1, 2, NOT_NEGATIVE);
+            case "%H" -> parser.appendValue(HOUR_OF_DAY, 1, 2, NOT_NEGATIVE);
+            case "%M" -> parser.appendValue(MINUTE_OF_HOUR, 1, 2, NOT_NEGATIVE);
+            case "%S" -> parser.appendValue(SECOND_OF_MINUTE, 1, 2, NOT_NEGATIVE);
+            case "%f" -> parser.appendFraction(NANO_OF_SECOND, 1, 6, /* decimalPoint= */ false);
+            case "%a", "%b" -> parser.appendPattern(toJavaPattern(part));
+            // The name of the zone goes into a field that is ignored.
+            case "%Z" -> parser.appendText(ChronoField.ERA, Map.of(0L, "UTC", 1L, "GMT"));
+            case String text when !text.startsWith("%") -> parser.appendLiteral(text.isBlank() ? " " : text);
             default -> throw unsupported(part + " in the format of to_datetime");
-        };
+        }
     }
 
     static Object getAttribute(LocalDateTime time, String name) {

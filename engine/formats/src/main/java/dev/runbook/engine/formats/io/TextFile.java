@@ -75,8 +75,8 @@ public final class TextFile {
 
     /** Returns the lines of one of OpenSSH's files. OpenSSH reads bytes, so a comment may have any encoding. */
     public static List<String> readOpenSshLines(Path path) throws IOException {
-        var text = new String(Files.readAllBytes(path), StandardCharsets.UTF_8);
-        return text.replaceFirst("^\uFEFF", "").lines().toList();
+        var valid = new String(Files.readAllBytes(path), StandardCharsets.UTF_8).getBytes(StandardCharsets.UTF_8);
+        return decode(new ByteArrayInputStream(valid)).lines().toList();
     }
 
     private static final class TooLargeException extends IOException {}

@@ -7,6 +7,7 @@ import dev.runbook.engine.crypto.AgeDecryptionKeys;
 import dev.runbook.engine.crypto.AllowedSigners;
 import dev.runbook.engine.crypto.BackupCryptoException;
 import dev.runbook.engine.crypto.DecodingStreams;
+import dev.runbook.engine.crypto.FileFormat;
 import dev.runbook.engine.formats.io.BulkOutputStream;
 import dev.runbook.etcd.backup.BackupJsonCodec;
 import dev.runbook.etcd.backup.BackupManifest;
@@ -22,12 +23,12 @@ import dev.runbook.etcd.backup.store.directory.FileSystemBackupStore;
 import dev.runbook.etcd.core.bbolt.BboltFile;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.snapshot.SnapshotFile;
+import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.PushbackInputStream;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.management.ManagementFactory;
@@ -49,9 +50,6 @@ public final class BackupFetcher {
      * than 1 MiB.
      */
     private static final long MAX_HOST_ARCHIVE_BYTES = 128L << 20;
-
-    /** The number of bytes needed to read the header line of an age file, which identifies the format. */
-    private static final int FORMAT_PREFIX_BYTES = 64;
 
     /** The maximum size in bytes of a backup manifest or check result. A manifest that lists 10,000 files is 1.5 MB. */
     private static final int MAX_METADATA_BYTES = 16 << 20;
@@ -308,10 +306,8 @@ public final class BackupFetcher {
             throws IOException {
         var stored = manifest.stored();
         var name = resolveDataObjectName(backup, manifest);
-        var bytes = new PushbackInputStream(source, FORMAT_PREFIX_BYTES);
-        var prefix = bytes.readNBytes(FORMAT_PREFIX_BYTES);
-        bytes.unread(prefix);
-        if (!stored.recipients().isEmpty() && !DecodingStreams.hasAgeHeader(prefix)) {
+        var bytes = new BufferedInputStream(source);
+        if (!stored.recipients().isEmpty() && FileFormat.detect(bytes) != FileFormat.AGE) {
             throw createBackupRejectedError(
                     backup,
                     "backup part " + manifest.part() + " is not encrypted, but its manifest lists it as encrypted");

@@ -63,7 +63,7 @@ public final class SnapshotUnpacker {
         try (var source = Files.newInputStream(file);
                 var plain = new BufferedInputStream(
                         DecodingStreams.openEncodedOrPlain(file.toString(), source, identities))) {
-            ArchiveInputStream<?> archive = switch (FileFormat.detect(FileFormat.peek(plain))) {
+            ArchiveInputStream<?> archive = switch (FileFormat.detect(plain)) {
                 case ZIP -> new ZipArchiveInputStream(plain);
                 case TAR -> new TarArchiveInputStream(plain);
                 default -> null;

@@ -1,6 +1,6 @@
 package dev.runbook.etcd.history.store;
 
-import dev.runbook.engine.crypto.DecodingStreams;
+import dev.runbook.engine.crypto.FileFormat;
 import dev.runbook.etcd.backup.catalog.Backup;
 import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.backup.store.BackupStoreException;
@@ -166,13 +166,11 @@ public final class ShippedLog {
             log.download(store, piece, file.output());
             var content = new BufferedInputStream(
                     Channels.newInputStream(file.channel().position(0)));
-            content.mark(64);
             if (base.isEncrypted()
                     && access.readAllowedSigners().isEmpty()
-                    && !DecodingStreams.hasAgeHeader(content.readNBytes(64))) {
+                    && FileFormat.detect(content) != FileFormat.AGE) {
                 throw LogPiece.createDamageError("it is not encrypted, but the backup is");
             }
-            content.reset();
             if (piece.start().index() == writer.lastIndex()) {
                 requireSameHistory(piece.start().fingerprint());
             }
