@@ -44,8 +44,10 @@ public record AnsibleVaultPasswordLoader(ConnectionOptions options) implements A
     }
 
     private List<SensitiveString> read(Path file) throws PasswordUnavailableException {
-        try {
-            var bytes = Files.isExecutable(file) ? runPasswordScript(file) : Files.readAllBytes(file);
+        try (var in = Files.isExecutable(file)
+                ? new ByteArrayInputStream(runPasswordScript(file))
+                : Files.newInputStream(file)) {
+            var bytes = TextFile.readBytes(in);
             // If Ansible has encrypted with this file, a byte order mark is a part of the password.
             return Stream.of(
                             TextFile.decode(new ByteArrayInputStream(bytes)), new String(bytes, StandardCharsets.UTF_8))

@@ -273,7 +273,7 @@ public final class CopyFileStep extends AbstractStepType<CopyFileStep.Parameters
                             ? Problem.onCommandLine(
                                     "no-such-file",
                                     "cannot copy directory " + source + ": " + e.getMessage(),
-                                    "repair or remove that path")
+                                    "repair or remove that path, or copy a large directory in several steps")
                             : files.createUnreadableFileProblem(source, MISSING_SOURCE_HINT));
         }
     }

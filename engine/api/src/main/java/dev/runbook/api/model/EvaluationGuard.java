@@ -35,7 +35,9 @@ public final class EvaluationGuard {
 
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(20);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
-    private static final String OUT_OF_MEMORY = "needs more memory than the controller has";
+    private static final String OUT_OF_MEMORY =
+            "needs more than " + ((Runtime.getRuntime().maxMemory() / 4 * 3) >> 20)
+                    + " MiB of memory, which is three quarters of the heap";
     private static final ExecutorService WORKERS = Executors.newCachedThreadPool(Worker::new);
 
     /** Thrown when an evaluation exceeds a limit. */

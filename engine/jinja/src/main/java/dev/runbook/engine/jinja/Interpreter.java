@@ -28,7 +28,7 @@ import java.util.function.Function;
 
 /** Evaluates one template once. */
 final class Interpreter {
-    private static final int MAX_DEPTH = 80;
+    private static final int MAX_DEPTH = 300;
 
     /** Enough for two nested loops over 1,700 hosts. Larger products would only end at the limit of the CPU time. */
     private static final int MAX_ITERATIONS = 3_000_000;
@@ -377,7 +377,7 @@ final class Interpreter {
     private Object evaluateLocated(Term.Located located, Frame frame) {
         try {
             if (++depth > MAX_DEPTH) {
-                throw unsupported("recursion of more than " + MAX_DEPTH + " levels");
+                throw unsupported("nesting or recursion of more than " + MAX_DEPTH + " levels");
             }
             var outer = current;
             current = Optional.of(located.token());

@@ -71,6 +71,14 @@ class TemplateLimitsTest {
     }
 
     @Test
+    void limitsChainOfOperators() {
+        assertThat(render("{{ 0" + " + 1".repeat(290) + " }}")).isEqualTo("290");
+
+        var text = "first line\n{{ 0" + " + 1".repeat(301) + " }}";
+        assertRejected(NEVER, text, JinjaException.Kind.UNSUPPORTED, "t.j2:2:", "300 levels");
+    }
+
+    @Test
     void acceptsTemplateWhoseLargeValuesAreTemporary() {
         assertThat(render("{% for i in range(70) %}{{ ''.ljust(9000000) == '' }}{% endfor %}"))
                 .isEqualTo("False".repeat(70));

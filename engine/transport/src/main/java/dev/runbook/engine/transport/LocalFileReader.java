@@ -25,6 +25,9 @@ import java.util.function.Supplier;
 
 /** Reads the size and hash of local files. Each file is read once, in constant memory. */
 public final class LocalFileReader implements ControllerFileAccess {
+    /** A copied file needs two of the 100,000 actions of a step, so a larger tree is refused before it is read. */
+    private static final int MAX_PATHS = 50_000;
+
     private final Map<Class<?>, Object> readers = new ConcurrentHashMap<>();
     private final Map<Path, Optional<LocalFile>> files = new ConcurrentHashMap<>();
     private final Map<TreeKey, SequencedMap<Path, Optional<String>>> trees = new ConcurrentHashMap<>();
@@ -131,11 +134,14 @@ public final class LocalFileReader implements ControllerFileAccess {
         tree.put(directory, Optional.empty());
         List<Path> entries;
         try (var paths = Files.list(directory)) {
-            entries = paths.toList();
+            entries = paths.limit(MAX_PATHS).toList();
         } catch (UncheckedIOException e) {
             throw new IOException(e.getMessage(), e);
         }
         for (var path : entries) {
+            if (tree.size() >= MAX_PATHS) {
+                throw new IOException("it exceeds the limit of " + MAX_PATHS + " paths");
+            }
             if (Files.isSymbolicLink(path) && (!followsLinks || !Files.exists(path) || leadsToParent(path))) {
                 tree.put(path, Optional.of(Files.readSymbolicLink(path).toString()));
             } else if (Files.isDirectory(path)) {

@@ -1,6 +1,7 @@
 package dev.runbook.engine.formats.io;
 
 import static dev.runbook.api.model.Problem.onCommandLine;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.runbook.api.model.Problem;
 import java.io.ByteArrayInputStream;
@@ -9,7 +10,6 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.Reader;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -31,15 +31,16 @@ public final class TextFile {
 
     /** Decodes UTF-8, or the encoding that a byte order mark names. The result has no such mark. */
     public static String decode(InputStream source) throws IOException {
-        return decode(source, YamlUnicodeReader::new);
+        return new YamlUnicodeReader(new ByteArrayInputStream(readBytes(source))).readAllAsString();
     }
 
-    private static String decode(InputStream source, Function<InputStream, Reader> decoder) throws IOException {
+    /** Returns the bytes of a text, which must not exceed the limit. */
+    public static byte[] readBytes(InputStream source) throws IOException {
         var bytes = source.readNBytes(MAXIMUM_BYTES + 1);
         if (bytes.length > MAXIMUM_BYTES) {
             throw new TooLargeException();
         }
-        return decoder.apply(new ByteArrayInputStream(bytes)).readAllAsString();
+        return bytes;
     }
 
     /** Returns the decoded text of a file, or throws the exception that {@code failure} creates. */
@@ -59,7 +60,7 @@ public final class TextFile {
     private static Optional<String> readSource(
             Path path, String name, Consumer<Problem> problems, Function<InputStream, Reader> decoder) {
         try (var in = Files.newInputStream(path)) {
-            var text = decode(in, decoder);
+            var text = decoder.apply(new ByteArrayInputStream(readBytes(in))).readAllAsString();
             READ_LISTENER.orElse(_ -> {}).accept(path);
             return Optional.of(text);
         } catch (IOException e) {
@@ -70,16 +71,22 @@ public final class TextFile {
 
     /** Like {@link #readSource}, for UTF-8 that becomes the content of a host's file. As in Ansible, a byte order mark stays. */
     public static Optional<String> readContent(Path path, String name, Consumer<Problem> problems) {
-        return readSource(path, name, problems, in -> new InputStreamReader(in, StandardCharsets.UTF_8.newDecoder()));
+        return readSource(path, name, problems, in -> new InputStreamReader(in, UTF_8.newDecoder()));
     }
 
     /** Returns the lines of one of OpenSSH's files. OpenSSH reads bytes, so a comment may have any encoding. */
     public static List<String> readOpenSshLines(Path path) throws IOException {
-        var valid = new String(Files.readAllBytes(path), StandardCharsets.UTF_8).getBytes(StandardCharsets.UTF_8);
-        return decode(new ByteArrayInputStream(valid)).lines().toList();
+        try (var in = Files.newInputStream(path)) {
+            var valid = new String(readBytes(in), UTF_8).getBytes(UTF_8);
+            return decode(new ByteArrayInputStream(valid)).lines().toList();
+        }
     }
 
-    private static final class TooLargeException extends IOException {}
+    private static final class TooLargeException extends IOException {
+        TooLargeException() {
+            super("the file is larger than 16 MiB");
+        }
+    }
 
     /** Explains a failure to read or decode a file. */
     public static Problem describe(IOException failure, Path path, String name) {

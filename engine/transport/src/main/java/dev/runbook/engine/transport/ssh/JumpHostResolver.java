@@ -51,7 +51,7 @@ final class JumpHostResolver {
             route.add(target);
             return;
         }
-        addHostAndJumpHosts(jumps.getFirst(), route, depth + 1);
+        addHostAndJumpHosts(jumps.getFirst(), route, depth + jumps.size());
         for (var jump : jumps.subList(1, jumps.size())) {
             route.add(resolveTarget(jump).withoutProxy());
         }

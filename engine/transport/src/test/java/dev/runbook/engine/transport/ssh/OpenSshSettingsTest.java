@@ -155,6 +155,14 @@ class OpenSshSettingsTest extends SshConfigTestBase {
                 .startsWith(directory.resolve(".ssh/known_hosts"));
     }
 
+    @Test
+    void refusesMoreThanTenJumpHosts() throws Exception {
+        var tenHops = "Host cp1\nProxyJump " + "jump,".repeat(9) + "jump";
+
+        assertThat(resolveTarget(tenHops).host().address()).isEqualTo("cp1");
+        assertThatThrownBy(() -> resolveTarget(tenHops + ",jump")).hasMessageContaining("limit of 10 hops");
+    }
+
     private SshTarget resolveTarget(String configText) throws Exception {
         Files.writeString(config, configText + "\n");
         var settings = withOpenSshConfig(
