@@ -55,7 +55,7 @@ public final class BackupEncryptionOptions {
                     "the backup contains every Secret in the cluster and would not be encrypted; pass --encrypt-to"
                             + " with the public key printed by `age-keygen -o FILE`, or pass --allow-unencrypted");
         }
-        return List.copyOf(keys);
+        return keys.stream().map(String::strip).toList();
     }
 
     public Optional<Path> signingKey() {
