@@ -11,11 +11,13 @@ import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.cli.testing.SmallDisk;
 import dev.runbook.fleet.DebianSuite;
+import dev.runbook.fleet.TestClusterNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -116,25 +118,24 @@ class LostControllerTest {
 
         /** Returns the name of the command that {@code doctor} has printed. */
         private String takeOver(String run, int step) {
-            var nodes = cluster.fleet().nodes();
-            var colleagues = nodes.stream()
-                    .map(node -> new SingleHostOperator(cluster.fleet(), directory.resolve(node.name() + "-" + step)))
-                    .toList();
-            var commands = IntStream.range(0, nodes.size())
-                    .mapToObj(index -> colleagues.get(index).askDoctor(nodes.get(index), "rollback|resume"))
-                    .toList();
-            int turn = step % nodes.size();
-            var command = new ArrayList<>(commands.get(turn));
-            assertThat(commands).allSatisfy(printed -> assertThat(printed).startsWith(command.getFirst(), run));
-            var listing = new SingleHostOperator(cluster.fleet(), directory.resolve("runs-" + step))
-                    .run(nodes.get(turn), "runs");
+            var commands = cluster.mapNodes(each -> createColleague(each, step).askDoctor(each, "rollback|resume"));
+            var node = cluster.fleet().nodes().get(step % commands.size());
+            var command = new ArrayList<>(Objects.requireNonNull(commands.get(node.name())));
+            assertThat(commands.values())
+                    .allSatisfy(printed -> assertThat(printed).startsWith(command.getFirst(), run));
+            var listing = new SingleHostOperator(cluster.fleet(), directory.resolve("runs-" + step)).run(node, "runs");
             assertThat(listing.expect(ExitCode.DONE).stdout()).contains("runbook resume " + run);
 
             command.add("-y");
-            var result =
-                    new CliRunner(colleagues.get(turn).state()).run(command).expect(ExitCode.DONE);
+            var result = new CliRunner(createColleague(node, step).state())
+                    .run(command)
+                    .expect(ExitCode.DONE);
             System.out.printf("step %d: runbook %s%n%s%n", step, String.join(" ", command), result);
             return command.getFirst();
+        }
+
+        private SingleHostOperator createColleague(TestClusterNode node, int step) {
+            return new SingleHostOperator(cluster.fleet(), directory.resolve(node.name() + "-" + step));
         }
 
         private void endRunForNextCase(Path state, String run) {
