@@ -224,8 +224,8 @@ final class TakeoverChecker {
                         : Problem.onHost(
                                 host,
                                 "untrusted-plan",
-                                subject + " reaches beyond the hosts that store it, and root on " + host
-                                        + " may have changed it",
+                                subject + " acts on the controller or on hosts that do not store the plan, and root on "
+                                        + host + " may have changed the plan",
                                 "if your runbook contains exactly the actions listed above, " + repetition)));
         throw new TakeoverAbortedException(new TakeoverResult.RefusedTakeover());
     }

@@ -116,7 +116,10 @@ final class ActiveOperation {
         return !warned && isNearDeadline(now);
     }
 
-    /** Returns whether a warning also describes this operation, which then gives no warning of its own. */
+    /**
+     * Returns whether another host's warning reports the same wait as this operation. If so, marks this operation as
+     * warned, so that the wait is reported once.
+     */
     boolean joinWarning(ProgressMessage warning, Instant now) {
         var own = toProgressMessage(now, Optional.empty());
         boolean isAlike = own.action().isPresent()
