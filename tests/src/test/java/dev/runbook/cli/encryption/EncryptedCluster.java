@@ -190,15 +190,20 @@ final class EncryptedCluster implements AutoCloseable {
                 """);
         }
         restartApiServers();
+        // One curl sends all requests of a round, because its start costs far more than a write.
         write(first(), "/root/writer", """
             while sleep 0.5; do
+              round=$((round + 1))
               for address; do
-                name=w$((count += 1))
+                name=w$round-$address
                 for field in secrets:stringData configmaps:data; do
-                  api "$address" "/api/v1/namespaces/default/${field%:*}" -o /dev/null 2>/dev/null \\
-                    -d '{"metadata": {"name": "'$name'"}, "'${field#*:}'": {"value": "'$name'"}}' &&
-                    echo $name >>"/root/${field%:*}"
+                  printf '%s\\n' next "url https://$address:6443/api/v1/namespaces/default/${field%:*}" \\
+                    'cacert /etc/kubernetes/pki/ca.crt' 'cert /root/admin.pem' silent 'max-time 20' 'output /dev/null' \\
+                    'json {"metadata":{"name":"'$name'"},"'${field#*:}'":{"value":"'$name'"}}' \\
+                    'write-out "%{stderr}%{http_code} '"${field%:*} $name"'\\n"'
                 done
+              done | sed 1d | curl -K - 2>&1 | while read -r status resource name; do
+                [ "$status" != 201 ] || echo "$name" >>"/root/$resource"
               done
             done
             """);
@@ -207,6 +212,10 @@ final class EncryptedCluster implements AutoCloseable {
                 "systemd-run --unit=writer sh /root/writer "
                         + nodes().stream().map(TestClusterNode::address).collect(Collectors.joining(" "))
                         + "; until [ -s /root/configmaps ]; do sleep 0.2; done");
+    }
+
+    void stopWriter() {
+        run(first(), "systemctl stop writer");
     }
 
     /** A failure of one host during the restart of its API server. */

@@ -46,6 +46,7 @@ class KeyRotationTest implements CompletionCheck.Subject {
             cluster.assertRotated(result);
 
             // This scenario shares the cluster, because the start of the API servers is the most expensive part.
+            cluster.stopWriter();
             new KmsScenario(cluster, directory).run();
         }
     }
