@@ -115,6 +115,12 @@ record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFa
                 requirement -> requirement instanceof RequiredPath required && paths.contains(required.path()));
     }
 
+    /** Returns the evidence that the component still runs although its unit is masked, removed or invalid. */
+    List<String> describeUnloadedUnit() {
+        return describeUnmetRequirements(requirement -> requirement instanceof StartupRequirement.RequiredUnit required
+                && !host.units().containsKey(required.unit()));
+    }
+
     private List<String> describeUnmetRequirements(Predicate<StartupRequirement> isSelected) {
         var lines = new ArrayList<String>();
         for (var needed : host.start().orElse(List.of())) {
@@ -139,6 +145,16 @@ record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFa
         };
         if (!expected || componentState() != ComponentState.NOT_CONFIGURED) {
             return Optional.empty();
+        }
+        var unloaded = describeUnloadedUnit();
+        if (!unloaded.isEmpty()) {
+            return Optional.of(Cause.onHost(
+                    CauseKind.INVALID_CONFIGURATION,
+                    host,
+                    component + " is running, but cannot be examined or restarted, because its unit is not loaded",
+                    unloaded,
+                    "Do not stop " + component + ". Unmask the unit or restore its file, run `systemctl daemon-reload`,"
+                            + " and run doctor again."));
         }
         var summary = component + " has no manifest and no systemd unit";
 

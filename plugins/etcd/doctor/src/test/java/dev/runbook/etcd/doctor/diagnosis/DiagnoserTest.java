@@ -464,6 +464,29 @@ class DiagnoserTest {
                 .containsExactly("cp2: etcd is not running, and the cause is unknown");
     }
 
+    @ParameterizedTest
+    @CsvSource({"etcd2, DEGRADED", "etcd1 etcd2 etcd3, UNKNOWN"})
+    void namesMaskedUnitOfRunningMember(String hosts, ClusterStatus status) {
+        var masked = new StartupPrerequisite(
+                new StartupRequirement.RequiredUnit("etcd", "etcd.service", List.of()),
+                Optional.of("its LoadState is masked"));
+        var cluster = external();
+        for (var name : hosts.split(" ", -1)) {
+            cluster.editFacts(name, FactEdits.withoutMember())
+                    .setEvidence(name, "peerProbes", Map.of())
+                    .editFacts(
+                            name, host -> copy(host, Map.of("units", Map.of(), "start", Optional.of(List.of(masked)))));
+        }
+
+        var diagnosis = cluster.diagnose();
+
+        assertThat(diagnosis.causes()).singleElement().satisfies(cause -> {
+            assertThat(cause.summary()).startsWith("etcd is running, but cannot be examined or restarted");
+            assertThat(cause.evidence()).contains("etcd.service: its LoadState is masked");
+        });
+        assertThat(diagnosis.status()).isEqualTo(status);
+    }
+
     @Test
     void reportsMissingSchedulerManifest() {
         assertThat(stacked().removeManifest("cp2", "kube-scheduler").diagnose().causes())
