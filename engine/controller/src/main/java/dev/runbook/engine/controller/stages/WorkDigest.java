@@ -98,15 +98,22 @@ final class WorkDigest {
                     .map(ControllerFileAccess.LocalFile::sha256)
                     .orElse("");
         }
+        // A step that copies the links themselves succeeds even if their targets are too many or cannot be read.
+        return hashTree(source, /* followsLinks= */ true, files)
+                .or(() -> hashTree(source, /* followsLinks= */ false, files))
+                .orElse("");
+    }
+
+    private static Optional<String> hashTree(Path source, boolean followsLinks, ControllerFileAccess files) {
         try {
             var entries = new TreeMap<Path, String>();
-            files.listTree(source, /* followsLinks= */ true)
+            files.listTree(source, followsLinks)
                     .forEach((path, target) -> entries.put(
                             path, target.orElseGet(() -> files.isDirectory(path) ? "" : hashSource(path, files))));
-            return Sha256.hashText(entries.toString());
+            return Optional.of(Sha256.hashText(entries.toString()));
         } catch (IOException _) {
             // The step reports the error.
-            return "";
+            return Optional.empty();
         }
     }
 }
