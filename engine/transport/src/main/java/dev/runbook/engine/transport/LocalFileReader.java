@@ -31,6 +31,7 @@ public final class LocalFileReader implements ControllerFileAccess {
     private final Map<Class<?>, Object> readers = new ConcurrentHashMap<>();
     private final Map<Path, Optional<LocalFile>> files = new ConcurrentHashMap<>();
     private final Map<TreeKey, SequencedMap<Path, Optional<String>>> trees = new ConcurrentHashMap<>();
+    private final Map<TreeKey, IOException> failedTrees = new ConcurrentHashMap<>();
     private final RemoteFileResolver remote;
     private final Path workingDirectory;
 
@@ -88,12 +89,22 @@ public final class LocalFileReader implements ControllerFileAccess {
     @Override
     public SequencedMap<Path, Optional<String>> listTree(Path directory, boolean followsLinks) throws IOException {
         var key = new TreeKey(directory, followsLinks);
-        var tree = trees.get(key);
+        // Every host asks several times, so a failure is remembered too.
+        var tree = trees.computeIfAbsent(key, _ -> {
+            if (failedTrees.containsKey(key)) {
+                return null;
+            }
+            try {
+                var found = new TreeMap<Path, Optional<String>>();
+                addDirectory(directory, followsLinks, found);
+                return Collections.unmodifiableSequencedMap(found);
+            } catch (IOException e) {
+                failedTrees.put(key, e);
+                return null;
+            }
+        });
         if (tree == null) {
-            var found = new TreeMap<Path, Optional<String>>();
-            addDirectory(directory, followsLinks, found);
-            tree = Collections.unmodifiableSequencedMap(found);
-            trees.put(key, tree);
+            throw Objects.requireNonNull(failedTrees.get(key));
         }
         return tree;
     }
@@ -139,7 +150,7 @@ public final class LocalFileReader implements ControllerFileAccess {
             throw new IOException(e.getMessage(), e);
         }
         for (var path : entries) {
-            if (tree.size() >= MAX_PATHS) {
+            if (Math.max(tree.size(), entries.size()) >= MAX_PATHS) {
                 throw new IOException("it exceeds the limit of " + MAX_PATHS + " paths");
             }
             if (Files.isSymbolicLink(path) && (!followsLinks || !Files.exists(path) || leadsToParent(path))) {

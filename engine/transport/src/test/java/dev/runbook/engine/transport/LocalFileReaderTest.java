@@ -25,4 +25,17 @@ class LocalFileReaderTest {
                 .isThrownBy(() -> new LocalFileReader().listTree(links, /* followsLinks= */ true))
                 .withMessageContaining("limit of 50000 paths");
     }
+
+    @Test
+    void readsRefusedTreeOnlyOnce(@TempDir Path directory) throws IOException {
+        var link = Files.createSymbolicLink(directory.resolve("device"), Path.of("/dev/null"));
+        var reader = new LocalFileReader();
+        assertThatIOException().isThrownBy(() -> reader.listTree(directory, /* followsLinks= */ true));
+
+        Files.delete(link);
+
+        assertThatIOException()
+                .isThrownBy(() -> reader.listTree(directory, /* followsLinks= */ true))
+                .withMessageContaining("special file");
+    }
 }
