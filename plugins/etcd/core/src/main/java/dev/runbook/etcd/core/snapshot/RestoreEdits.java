@@ -45,7 +45,7 @@ public record RestoreEdits(BboltPatch patch, byte[] stub, long restoredStubHash)
 
     /** Returns whether {@code RestoreEditsTest} has passed with the real binaries of this minor version. */
     public static boolean isVerifiedFor(EtcdVersion etcdutl) {
-        return etcdutl.major() == 3 && etcdutl.minor() == 5;
+        return etcdutl.major() == 3 && etcdutl.minor() >= 5 && etcdutl.minor() <= 7;
     }
 
     /**

@@ -15,6 +15,7 @@ import dev.runbook.etcd.core.snapshot.RestoredKeyspaceSummary;
 import dev.runbook.etcd.core.snapshot.SampleSnapshots;
 import dev.runbook.etcd.core.snapshot.SnapshotFile;
 import dev.runbook.etcd.core.store.KeyRevision;
+import io.airlift.compress.v3.zstd.ZstdInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -77,6 +78,19 @@ class RestoreEditsTest {
     })
     void equalsEtcdutlOnRecordedSnapshot(String name, boolean bumps) throws Exception {
         compareWithEtcdutl(SampleSnapshots.bytes("etcd-" + name), bumps ? BUMP : OptionalLong.empty());
+    }
+
+    /** The README of the test data describes how these results were recorded. */
+    @ParameterizedTest
+    @ValueSource(strings = {"3.6", "3.7"})
+    void equalsRecordedResultOfNewerEtcdutl(String minor) throws Exception {
+        var snapshot = readZstdResource("/etcd/" + minor + "/snapshot.db.zst");
+        var cluster = InitialCluster.parse("a=https://10.0.0.1:2380,b=https://10.0.0.2:2380,c=https://10.0.0.3:2380");
+
+        var edits = RestoreEdits.compute(open(snapshot), cluster, TOKEN, BUMP).orElseThrow();
+
+        assertThat(listEntries(apply(edits.patch(), snapshot)))
+                .isEqualTo(listEntries(readZstdResource("/etcd/" + minor + "/restored.db.zst")));
     }
 
     /** Two of these entries fill a leaf, and 123 leaves fill a branch. */
@@ -201,6 +215,12 @@ class RestoreEditsTest {
                     .contains(ByteBuffer.allocate(8).putLong(peers.size()).array());
         }
         return edits;
+    }
+
+    private static byte[] readZstdResource(String name) throws IOException {
+        try (var content = new ZstdInputStream(RestoreEditsTest.class.getResourceAsStream(name))) {
+            return content.readAllBytes();
+        }
     }
 
     private static byte[] apply(BboltPatch patch, byte[] file) {
