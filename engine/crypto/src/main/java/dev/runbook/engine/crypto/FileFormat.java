@@ -25,7 +25,7 @@ public enum FileFormat {
     /** An unrecognized format: either a plain file or a corrupt file. */
     OTHER;
 
-    /** The number of bytes that identify every format. */
+    /** How many bytes from the start of a file are enough to detect its format. */
     public static final int PREFIX_LENGTH = 512;
 
     /**

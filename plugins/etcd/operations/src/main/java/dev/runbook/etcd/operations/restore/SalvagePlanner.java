@@ -253,7 +253,7 @@ final class SalvagePlanner {
                 && RecordSnapshotOnHost.canStayOnHost(context, target);
     }
 
-    /** Returns whether a running member may have a write that the data lacks, which the preview of the restore shows. */
+    /** Returns whether a running member may have a write that the data lacks. The plan then lists the lost objects. */
     private boolean differsFromRunningMembers() {
         var sources = survivors.ranked().stream()
                 .filter(CandidateDataDirectory::ownData)
