@@ -14,7 +14,7 @@
 #   * Once all members run a new minor version, etcd raises the cluster version within seconds, and the old version can no longer
 #     start. A rollback checks for this first, and in that case leaves all members on the new version.
 #   * After the commit step, `runbook revert RUN` downgrades the cluster with downgrade-etcd.yml.
-#   * On a kubeadm cluster, the run pins the image in the kubeadm-config ConfigMap, so that `kubeadm upgrade` keeps it.
+#   * On a kubeadm cluster, the run pins the image in the kubeadm-config ConfigMap, unless the image of kubeadm fits.
 name: Upgrade etcd
 hosts: etcd
 

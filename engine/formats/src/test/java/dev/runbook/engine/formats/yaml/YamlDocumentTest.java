@@ -67,7 +67,7 @@ class YamlDocumentTest {
         }
     }
 
-    /** A generated inventory can consist of one long line. Parsing such a line used to take a minute. */
+    /** A generated inventory can consist of one long line. Parsing such a line must not take quadratic time. */
     @Test
     void parsesLongLineQuickly() {
         var hosts = IntStream.range(0, 4000)
