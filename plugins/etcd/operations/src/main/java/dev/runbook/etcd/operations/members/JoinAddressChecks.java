@@ -49,14 +49,25 @@ record JoinAddressChecks(HostFacts joining, MemberFacts member, LiveEtcdCluster 
     }
 
     private Optional<Problem> checkConfiguration(HostFacts host, MemberFacts own) {
-        var listening = own.listenPeerUrls();
         if (PeerUrls.isLoopbackOnly(own.peerUrls()) && !isListedAtRemoteUrl(own)) {
             return Optional.of(createLoopbackProblem(host, "initial-advertise-peer-urls", own.peerUrls()));
         }
-        return PeerUrls.isLoopbackOnly(listening)
-                        && PeerUrls.parseValid(listening).stream().noneMatch(EtcdUrl::isWildcard)
-                ? Optional.of(createLoopbackProblem(host, "listen-peer-urls", listening))
+        return listensOnLoopback(own) && !hasPeerProxies()
+                ? Optional.of(createLoopbackProblem(host, "listen-peer-urls", own.listenPeerUrls()))
                 : Optional.empty();
+    }
+
+    /** Members on several machines that all listen on loopback can form a cluster only through proxies. */
+    private boolean hasPeerProxies() {
+        var hosts = cluster.serving().values();
+        return hosts.stream().map(host -> host.identity().hostname()).distinct().count() > 1
+                && hosts.stream()
+                        .allMatch(host -> listensOnLoopback(host.member().orElseThrow()));
+    }
+
+    private static boolean listensOnLoopback(MemberFacts own) {
+        return PeerUrls.isLoopbackOnly(own.listenPeerUrls())
+                && PeerUrls.parseValid(own.listenPeerUrls()).stream().noneMatch(EtcdUrl::isWildcard);
     }
 
     /** A member with data ignores its advertised URL, and its peers dial the one in the member list. */

@@ -3,12 +3,14 @@ package dev.runbook.etcd.operations.members;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.etcd.cluster.facts.FactEdits;
+import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult.ClusterMember;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
 import dev.runbook.etcd.cluster.planning.LiveEtcdCluster;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -47,5 +49,24 @@ class JoinAddressChecksTest {
                 .hasSize(expected.isEmpty() ? 0 : 1)
                 .allSatisfy(problem ->
                         assertThat(problem.summary() + problem.next()).contains(expected));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"https://127.0.0.1:2380, 0", "https://0.0.0.0:2380, 2"})
+    void acceptsLoopbackListenersOnlyIfClusterEvidentlyUsesProxies(String secondListens, int expected) {
+        var hosts = List.of(listenOn("etcd1", "https://127.0.0.1:2380"), listenOn("etcd2", secondListens));
+        var serving = hosts.stream()
+                .collect(Collectors.toMap(
+                        host -> host.memberStatus().orElseThrow().memberId(), host -> host));
+        var cluster = new LiveEtcdCluster("c1", Optional.empty(), List.of(), serving);
+        var joining = listenOn("etcd3", "https://127.0.0.1:2380");
+
+        assertThat(new JoinAddressChecks(joining, joining.member().orElseThrow(), cluster).findProblems())
+                .hasSize(expected);
+    }
+
+    private static HostFacts listenOn(String host, String url) {
+        return FactEdits.editMember(own -> FactEdits.copy(own, Map.of("flags", Map.of("listen-peer-urls", url))))
+                .apply(SampleFacts.external().of(host));
     }
 }
