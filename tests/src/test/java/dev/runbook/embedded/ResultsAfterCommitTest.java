@@ -90,7 +90,7 @@ class ResultsAfterCommitTest extends LocalShellsTestBase {
 
         assertThat(requests).isEmpty();
         assertThat(messages)
-                .anyMatch(line -> line.startsWith("finally: uri: skipped, because a result that it uses is missing"));
+                .anyMatch(line -> line.startsWith("finally: uri: skipped, because a value that it uses is missing"));
     }
 
     /** The example runs as shipped, except that a commit or a failure stands in for the restore. */

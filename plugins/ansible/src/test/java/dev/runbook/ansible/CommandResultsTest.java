@@ -402,6 +402,11 @@ class CommandResultsTest extends LocalShellsTestBase {
         not-supported    | steps: [{debug: x}]; finally: [{copy: {dest: /tmp/x, content: x}}]
         not-supported    | steps: [{debug: x}]; finally: [{hosts: a, debug: x}]
         not-supported    | steps: [{command: {argv: [id], read_only: true}, register: r}]; finally: [{command: {argv: [echo, "{{ r.stdout }}"]}}]
+        not-supported    | steps: [{debug: x}]; finally: [{delegate_to: a, debug: x}]
+        not-supported    | steps: [{debug: x}]; finally: [{command: touch /tmp/x}]
+        not-supported    | steps: [{debug: x}]; finally: [{debug: {var: run.outcome}}]
+        invalid-value    | steps: [{command: {argv: [id], read_only: true}, register: r}]; finally: [{command: {argv: [echo, "{{ r.rc }}"], read_only: true, irreversible: true}}]
+        invalid-value    | steps: [{command: {argv: [id], read_only: true}, register: r}]; finally: [{uri: {url: "{{ r.stdout }}", method: delete, body: "{{ r.rc }}"}}]
         assertion-failed | steps: [{assert: {that: inventory_hostname == "a"}}]
         unknown-field     | steps: [{debug: x}]; probes: {p: {hosts: a, argv: ["false"]}}
         """)

@@ -45,11 +45,25 @@ public final class FinallyStepValidator {
                     "use one of the step types " + String.join(", ", STEP_TYPES)
                             + ", or move the step to the \"steps\" section");
         }
+        if (AnsibleContent.of(step).isPresent()) {
+            return createUnsupportedStepProblem(
+                    step,
+                    "the Ansible module \"" + type + "\" cannot be used under \"finally\"",
+                    "use the step type instead, with the parameters that `runbook steps " + type + "` lists");
+        }
         if (!step.hosts().equals(CONTROLLER) || step.id().isPresent()) {
             return createUnsupportedStepProblem(
                     step,
                     "a step under \"finally\" runs on the controller and cannot have a \"hosts\" or \"id\" field",
                     "remove the field");
+        }
+        if (step.delegate()
+                .filter(host -> !host.toString().matches("localhost|127\\.0\\.0\\.1"))
+                .isPresent()) {
+            return createUnsupportedStepProblem(
+                    step,
+                    "a step under \"finally\" runs on the controller and cannot be delegated to another host",
+                    "remove \"delegate_to\", or move the step to the \"steps\" section");
         }
         var parameters = step.call().resolveStaticParameters(inputs);
         if (Stream.of("undo", "changes", "restarts")
@@ -59,7 +73,7 @@ public final class FinallyStepValidator {
                     "a command in the \"finally\" section must not set \"undo\" or \"restarts\"",
                     "remove \"undo\" and \"restarts\", and set `irreversible: true`");
         }
-        // A step that uses a result is bound only when the run ends, which is too late for this error.
+        // A step that uses a result is bound only when the run ends, which is too late for these errors.
         return type.equals("command")
                         && parameters.field("read_only").hasValue(false)
                         && parameters.field("irreversible").hasValue(false)
@@ -67,7 +81,7 @@ public final class FinallyStepValidator {
                         step,
                         "a command in the \"finally\" section must declare whether it changes anything",
                         "set `irreversible: true` or `read_only: true`")
-                : Optional.empty();
+                : step.call().findErrorInConstants();
     }
 
     private static Optional<Problem> createUnsupportedStepProblem(Step step, String summary, String hint) {

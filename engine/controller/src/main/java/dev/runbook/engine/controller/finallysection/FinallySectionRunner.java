@@ -77,7 +77,7 @@ public final class FinallySectionRunner {
                     case StepPlan.PlanningFailure(var causes) ->
                         reportSkip(
                                 step.name(),
-                                "a result that it uses is missing: "
+                                "a value that it uses is missing or invalid: "
                                         + known.mask(causes.getFirst().summary()),
                                 listener);
                     case StepPlan.PlannedActions planned ->

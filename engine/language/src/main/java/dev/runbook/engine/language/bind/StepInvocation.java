@@ -152,6 +152,14 @@ public final class StepInvocation<P extends Record> {
         return parameters.references();
     }
 
+    /** Returns an error that the parameters have whatever text their expressions yield. */
+    public Optional<Problem> findErrorInConstants() {
+        var problems = new ArrayList<Problem>();
+        var evaluator = new ParameterEvaluator(ExpressionScope.ofInputs(Map.of()), environment, problems::add);
+        var _ = PlaceholderParameters.replaceExpressions(parameters).flatMap(evaluator::bind);
+        return problems.stream().findFirst();
+    }
+
     /** Evaluates the step's parameters for one host. */
     public ParameterBindingResult<P> bindParameters(ExpressionScope scope) {
         var problems = new ArrayList<Problem>();
