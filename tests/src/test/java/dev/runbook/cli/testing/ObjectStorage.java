@@ -1,6 +1,7 @@
 package dev.runbook.cli.testing;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,10 +20,14 @@ public final class ObjectStorage implements AutoCloseable {
     private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(60);
 
     private final Process process;
-    private final String endpoint;
+    private final Path directory;
+    private final URI endpoint;
+    private final String secret;
 
-    private ObjectStorage(Process process, String endpoint) {
+    private ObjectStorage(Process process, Path directory, URI endpoint, String secret) {
         this.process = process;
+        this.directory = directory;
+        this.secret = secret;
         this.endpoint = endpoint;
     }
 
@@ -33,14 +38,25 @@ public final class ObjectStorage implements AutoCloseable {
 
     /** Starts the server on the given local address, such as an address that the hosts can reach. */
     public static ObjectStorage start(Path directory, String address) throws IOException {
+        return start(directory, address, 0, SECRET);
+    }
+
+    /** Stops this server, and returns one with the same address and objects that accepts only the given secret. */
+    public ObjectStorage restartWithSecret(String newSecret) throws IOException {
+        close();
+        return start(directory, endpoint.getHost(), endpoint.getPort(), newSecret);
+    }
+
+    private static ObjectStorage start(Path directory, String address, int wantedPort, String secret)
+            throws IOException {
         Files.createDirectories(directory.resolve("data/backups"));
         var configuration = Files.write(
                 directory.resolve("configuration"),
                 List.of(
-                        "s3proxy.endpoint=http://" + address + ":0",
+                        "s3proxy.endpoint=http://" + address + ":" + wantedPort,
                         "s3proxy.authorization=aws-v4",
                         "s3proxy.identity=tester",
-                        "s3proxy.credential=" + SECRET,
+                        "s3proxy.credential=" + secret,
                         "jclouds.provider=filesystem-nio2",
                         "jclouds.filesystem.basedir=" + directory.resolve("data")));
         var process = new ProcessBuilder(
@@ -62,7 +78,8 @@ public final class ObjectStorage implements AutoCloseable {
                 limit.interrupt();
                 // Use a platform thread, because a virtual thread would pin its carrier for as long as the server runs.
                 Thread.ofPlatform().daemon().start(() -> lines.lines().forEach(_ -> {}));
-                return new ObjectStorage(process, "http://" + address + ":" + port.group(1));
+                return new ObjectStorage(
+                        process, directory, URI.create("http://" + address + ":" + port.group(1)), secret);
             }
         }
         throw new IOException(SERVER_JAR + " did not start within " + STARTUP_TIMEOUT.toSeconds() + " s; is it there?");
@@ -84,7 +101,7 @@ public final class ObjectStorage implements AutoCloseable {
 
     /** Returns the environment variables that pass the credentials to the CLI. */
     public Map<String, String> environment() {
-        return Map.of("AWS_ACCESS_KEY_ID", "tester", "AWS_SECRET_ACCESS_KEY", SECRET);
+        return Map.of("AWS_ACCESS_KEY_ID", "tester", "AWS_SECRET_ACCESS_KEY", secret);
     }
 
     @Override
