@@ -149,7 +149,8 @@ final class ProtectionService implements ShippingLoop.Round, AutoCloseable {
         try {
             return shipper.runRound() ? Optional.empty() : Optional.of(shipper.lastFailure());
         } catch (DataLossException e) {
-            failure = String.join("\n", e.report().formatLines(""));
+            failure =
+                    e.report().describe() + "; " + String.join("; ", e.report().listChoices());
         } catch (BackupException e) {
             failure = e.getMessage() + "; " + e.hint();
         }
