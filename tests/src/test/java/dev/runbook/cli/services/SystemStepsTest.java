@@ -2,6 +2,7 @@ package dev.runbook.cli.services;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.AnsibleAnswers;
 import dev.runbook.cli.services.SystemdHost.Ending;
 import dev.runbook.cli.services.SystemdHost.Recovery;
 import dev.runbook.cli.testing.ClusterShell;
@@ -23,10 +24,12 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.core.type.TypeReference;
 
 /**
  * Tests {@code package}, {@code sysctl}, {@code user}, {@code group} and the other host settings with real apt and dnf. A rollback is compared
@@ -38,6 +41,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SystemStepsTest {
     private static final String LAST_STEP_FAILS = "- command: {argv: [sh, -c, 'exit 42'], read_only: true}\n";
     private static final String RUN_STOPS = "- {command: {argv: ['false'], read_only: true}, on_failure: stop}\n";
+
+    @RegisterExtension
+    private final AnsibleAnswers ansible = new AnsibleAnswers(
+            List.of(), List.of(Path.of("src/test/resources/dev/runbook/cli/services/system-fixture.sh")));
 
     private SystemdHost host;
 
@@ -64,25 +71,42 @@ class SystemStepsTest {
         host.fleet().close();
     }
 
+    @Test
+    @Tag("ansible")
+    void upgradesWithAptLikeAnsible() throws Exception {
+        assertUpgradeMatchesRecord("apt", "deb demo=1:1; echo edited >/etc/demo.conf");
+    }
+
+    @Test
+    @Tag("ansible")
+    void upgradesWithDnfLikeAnsible() throws Exception {
+        assertUpgradeMatchesRecord("dnf", "yum demo-1; echo edited >/etc/demo.conf");
+    }
+
+    private void assertUpgradeMatchesRecord(String module, String setup) throws Exception {
+        var json = "{\"name\": \"demo\", \"state\": \"latest\"}";
+        rollBackAndApply(module, json, setup);
+        var changes = listChanges();
+
+        var call = "ansible " + module + " '" + json + "'";
+        var expected = ansible.ask(setup + "; " + call, new TypeReference<List<String>>() {}, () -> {
+            prepareHost(setup);
+            run(call);
+            return listChanges();
+        });
+        assertThat(changes).isNotEmpty().isEqualTo(expected);
+    }
+
+    /** These results depend on the kernel, the date or the accounts of the image, so Ansible's answers are not recorded. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-        apt    | {'name': 'demo', 'state': 'latest'} | deb demo=1:1; echo edited >/etc/demo.conf
-        dnf    | {'name': 'demo', 'state': 'latest'} | yum demo-1; echo edited >/etc/demo.conf
         sysctl | {'name': 'net.ipv4.ip_forward', 'value': 'yes', 'sysctl_file': '/etc/sysctl.d/a.conf'} | sysctl net.ipv4.conf.all.accept_redirects=0 net.ipv4.conf.lo.forwarding=1
         user   | {'name': 'app', 'groups': 'adm,mail', 'comment': 'An app', 'shell': '/bin/bash', 'password_expire_max': 90, 'password_expire_min': 1} | :
         group  | {'name': 'app', 'gid': 2000} | useradd app
         """)
     void matchesAnsible(String module, String parameters, String setup) throws Exception {
         var json = parameters.replace('\'', '"');
-        var step = module.matches("apt|dnf")
-                ? "- package: {use: " + module + ", " + json.substring(1) + "\n"
-                : "- " + module + ": " + json + "\n";
-        assertRollbackRestoresHost(setup, step);
-
-        apply(step, Ending.SUCCEEDED);
-        assertThat(apply(step, Ending.SUCCEEDED).plannedActions())
-                .as("actions of a second run")
-                .isZero();
+        rollBackAndApply(module, json, setup);
 
         run("describe >/root/expected; reset; " + setup + "; ansible " + module + " '" + json + "'");
         assertThat(run("describe | diff /root/expected - || :"))
@@ -858,6 +882,19 @@ class SystemStepsTest {
                 .verify();
     }
 
+    /** Checks a rollback, a run and a second run of the step that corresponds to a call of an Ansible module. */
+    private void rollBackAndApply(String module, String json, String setup) throws Exception {
+        var step = module.matches("apt|dnf")
+                ? "- package: {use: " + module + ", " + json.substring(1) + "\n"
+                : "- " + module + ": " + json + "\n";
+        assertRollbackRestoresHost(setup, step);
+
+        apply(step, Ending.SUCCEEDED);
+        assertThat(apply(step, Ending.SUCCEEDED).plannedActions())
+                .as("actions of a second run")
+                .isZero();
+    }
+
     /** Checks a run, a second run, a revert, and the revert of that revert. The tasks are a JSON array. */
     private void assertSettingsMatchAnsible(String setup, String tasks) throws Exception {
         describeAfterAnsible(setup, tasks);
@@ -901,8 +938,19 @@ class SystemStepsTest {
         assertHostUnchanged(setup, steps + LAST_STEP_FAILS, Ending.ROLLED_BACK, "exit 42");
     }
 
-    private void assertHostUnchanged(String setup, String steps, Ending ending, String message) throws Exception {
+    private void prepareHost(String setup) {
         run("reset; " + setup + "; { describe; describe_units; } >/root/expected");
+    }
+
+    /** Returns the lines that the description of the host has lost and gained since {@link #prepareHost}. */
+    private List<String> listChanges() {
+        return run("{ describe; describe_units; } | diff /root/expected - | sed -n '/^[<>]/p'")
+                .lines()
+                .toList();
+    }
+
+    private void assertHostUnchanged(String setup, String steps, Ending ending, String message) throws Exception {
+        prepareHost(setup);
         assertThat(apply(steps, ending).details()).contains(message);
         assertThat(run("{ describe; describe_units; } | diff /root/expected - || :"))
                 .as("before (<) and after (>) %s", steps)
