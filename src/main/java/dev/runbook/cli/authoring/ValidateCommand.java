@@ -3,6 +3,7 @@ package dev.runbook.cli.authoring;
 import dev.runbook.api.model.Problem;
 import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.RunbookOptions;
+import dev.runbook.cli.options.ShippedFileLocator;
 import dev.runbook.cli.options.UnresolvedPathConverter;
 import dev.runbook.cli.terminal.AbstractCommand;
 import dev.runbook.cli.terminal.ExitCode;
@@ -98,7 +99,10 @@ public final class ValidateCommand extends AbstractCommand {
     }
 
     private ExitCode validateRunbookFile(ReportCollector reporting, Path runbook) {
-        var checked = new RunbookValidator(Catalog.installed()).validateWithFiles(options.target.buildRequest(runbook));
+        var checked = new RunbookValidator(Catalog.installed())
+                .validateWithFiles(
+                        options.target.buildRequest(runbook),
+                        new ShippedFileLocator(environment).resolveShippedInventory("simulated"));
         var problems = checked.problems();
         reporting.reportProblems(problems);
         int errors = (int) problems.stream().filter(Problem::isError).count();

@@ -35,6 +35,10 @@ public record ShippedFileLocator(CommandEnvironment environment) {
         return runbookDirectory().resolve(name + EXTENSION);
     }
 
+    public Path resolveShippedInventory(String name) {
+        return installationDirectory().resolve("inventory").resolve(name + EXTENSION);
+    }
+
     public List<String> listRunbookNames() {
         var files = runbookDirectory().toFile().list((_, name) -> name.endsWith(EXTENSION));
         return files == null
@@ -63,7 +67,7 @@ public record ShippedFileLocator(CommandEnvironment environment) {
                 || Files.exists(environment.resolve(argument))) {
             return argument;
         }
-        var shipped = installationDirectory().resolve("inventory").resolve(argument + EXTENSION);
+        var shipped = resolveShippedInventory(argument.toString());
         return Files.isRegularFile(shipped) ? shipped : argument;
     }
 

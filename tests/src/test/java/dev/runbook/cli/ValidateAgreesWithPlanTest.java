@@ -122,6 +122,11 @@ class ValidateAgreesWithPlanTest {
                     .isEqualTo(planned.isEmpty());
             softly.assertThat(validated).as(text).containsAll(planned);
         }
+        if (validated.contains("unsafe-stage-boundary") || validated.isEmpty()) {
+            softly.assertThat(listErrors(program.run("validate", runbook)).isEmpty())
+                    .as("without an inventory, with it %s in%n%s", validated, text)
+                    .isEqualTo(validated.isEmpty());
+        }
         softly.assertThat(withoutInput.isEmpty())
                 .as("without the input %s, with it %s in%n%s", withoutInput, validated, text)
                 .isEqualTo(validated.isEmpty());

@@ -60,15 +60,23 @@ public record RunbookValidator(Catalog catalog) {
      * files that the steps would upload, because the run may take place on another machine.
      */
     public RunbookLoader.ValidationResult validate(RunbookLoadRequest request) {
-        return validate(request, false);
+        return validate(request, false, Optional.empty());
     }
 
-    /** Like {@link #validate(RunbookLoadRequest)}, but also checks the local files that the steps and the inputs name. */
-    public RunbookLoader.ValidationResult validateWithFiles(RunbookLoadRequest request) {
-        return validate(request, true);
+    /**
+     * Like {@link #validate(RunbookLoadRequest)}, but also checks the local files that the steps and the inputs name.
+     *
+     * @param exampleInventory the hosts for which the stages of a runbook are formed if the request has no inventory
+     */
+    public RunbookLoader.ValidationResult validateWithFiles(RunbookLoadRequest request, Path exampleInventory) {
+        return validate(
+                request,
+                true,
+                Optional.of(exampleInventory).filter(_ -> request.inventories().isEmpty()));
     }
 
-    private RunbookLoader.ValidationResult validate(RunbookLoadRequest request, boolean checksFiles) {
+    private RunbookLoader.ValidationResult validate(
+            RunbookLoadRequest request, boolean checksFiles, Optional<Path> exampleInventory) {
         var result = new RunbookLoader(catalog).validateRunbook(request);
         if (result.loaded().isEmpty()) {
             return result;
@@ -90,6 +98,16 @@ public record RunbookValidator(Catalog catalog) {
                         .findErrors(
                                 filled -> check(request, filled, checksFiles).problems()));
             }
+        }
+        var written = result.loaded().get().runbook();
+        if (exampleInventory.isPresent()
+                && written.play().isPresent()
+                && written.hasAnsibleContent()
+                && problems.stream().noneMatch(Problem::isError)) {
+            // Any other problem may be the fault of the example.
+            validate(request.withInventories(List.of(exampleInventory.get()))).problems().stream()
+                    .filter(problem -> problem.code().equals("unsafe-stage-boundary"))
+                    .forEach(problems::add);
         }
         return new RunbookLoader.ValidationResult(Optional.of(loaded), result.missingInputs(), List.copyOf(problems));
     }
