@@ -160,7 +160,7 @@ class KubeadmOperationsTest {
         deleteNamespace(observed.namespace());
     }
 
-    /** The full suite runs this runbook after a second cluster. */
+    /** The full suite runs this runbook after a second cluster and after a lost quorum. */
     @Test
     @Order(4)
     @Tag("thorough")
@@ -171,10 +171,9 @@ class KubeadmOperationsTest {
         deleteNamespace(observed.namespace());
     }
 
-    /** The full suite recovers from a lost quorum under systemd, and with one member in a static pod. */
+    /** The runbook first runs salvage.yml to extract a snapshot from the surviving member. */
     @Test
     @Order(5)
-    @Tag("thorough")
     void restoresEveryAcknowledgedWriteAfterQuorumLoss() {
         cluster.awaitHealthy();
         var written = Stream.generate(() -> cluster.writeUniqueObject("acknowledged"))
