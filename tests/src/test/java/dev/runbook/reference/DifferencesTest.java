@@ -95,7 +95,8 @@ class DifferencesTest extends LocalShellsTestBase {
         var cases = readEntries("modules").stream()
                 .filter(entry -> entry.containsKey("warns"))
                 .toList();
-        var affected = new StringBuilder();
+        // A refused plan lists the differences only if it has a forecast.
+        var affected = new StringBuilder(toPlay("a", "{command: id, ignore_errors: true}"));
         var unaffected = new StringBuilder();
         for (var entry : cases) {
             affected.append(toPlay("all", get(entry, "warns")).repeat(2));
@@ -106,7 +107,7 @@ class DifferencesTest extends LocalShellsTestBase {
         assertThat(problems)
                 .filteredOn(problem -> problem.code().equals(Difference.CODE))
                 .as("the warnings quote no source line")
-                .noneMatch(problem -> problem.toString().contains("url_password: b"));
+                .noneMatch(problem -> problem.toString().contains("autoclean: true"));
         assertThat(listErrors()).singleElement().asString().contains("no_such_module");
         for (var entry : cases) {
             assertThat(warnings)

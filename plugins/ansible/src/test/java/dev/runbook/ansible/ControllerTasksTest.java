@@ -13,6 +13,7 @@ import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
@@ -161,26 +162,50 @@ class ControllerTasksTest extends LocalShellsTestBase {
     }
 
     @Test
-    void sendsCredentialsAndKeepsThemOutOfTheJournal() throws Exception {
+    void sendsCredentialsOnRequestOrIfForcedAndKeepsThemOutOfTheJournal() throws Exception {
         var requests = new CopyOnWriteArrayList<String>();
         var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
             var headers = exchange.getRequestHeaders();
-            requests.add(headers.getFirst("Authorization") + " " + headers.getFirst("Content-Type"));
-            exchange.sendResponseHeaders(200, -1);
+            var login = headers.getOrDefault("Authorization", List.of("none")).getFirst();
+            var path = exchange.getRequestURI().getPath();
+            var body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+            requests.add(String.join(
+                            " ",
+                            path,
+                            login.replaceFirst(",.*", ""),
+                            headers.getOrDefault("Content-Type", List.of("")).getFirst(),
+                            body)
+                    .strip());
+            exchange.getResponseHeaders()
+                    .add(
+                            "WWW-Authenticate",
+                            path.equals("/digest") ? "Digest realm=\"a\", nonce=\"b\"" : "Basic realm=\"a\"");
+            exchange.sendResponseHeaders(login.equals("none") && !path.equals("/open") ? 401 : 200, -1);
             exchange.close();
         });
         server.start();
         try {
             var result = apply(PLAY
                     + """
-            - uri: {url: "URL", user: monitor, password: example, force_basic_auth: true, method: POST, body: a=b, timeout: 60}
-            - get_url: {url: "URL", dest: DIR/page, url_username: monitor, url_password: example}
+            - uri: {url: "URL/forced", user: monitor, password: "example/@:", force_basic_auth: true, method: POST, body: a=b, timeout: 60}
+            - uri: {url: "URL/open", user: monitor, password: "example/@:", method: POST, body: a=b}
+            - uri: {url: "URL/digest", user: monitor, password: "example/@:"}
+            - {get_url: {url: "URL/page", dest: DIR, url_username: monitor, url_password: "example/@:"}, register: page}
+            - assert: {that: page.dest == 'DIR/page'}
         """.replace(
-                            "URL", "http://127.0.0.1:" + server.getAddress().getPort() + "/"));
+                            "URL", "http://127.0.0.1:" + server.getAddress().getPort()));
 
-            var header = "Basic bW9uaXRvcjpleGFtcGxl";
-            assertThat(requests).containsExactly(header + " application/x-www-form-urlencoded", header + " null");
+            var header = "Basic bW9uaXRvcjpleGFtcGxlL0A6";
+            assertThat(result.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
+            assertThat(requests)
+                    .containsExactly(
+                            "/forced " + header + " application/x-www-form-urlencoded a=b",
+                            "/open none application/x-www-form-urlencoded a=b",
+                            "/digest none",
+                            "/digest Digest username=\"monitor\"",
+                            "/page none",
+                            "/page " + header);
             assertThat(engine.findRun(result.run()).events().toString()).doesNotContain(header, "example");
         } finally {
             server.stop(0);

@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.engine.controller.testing.LocalShellsTestBase;
 import dev.runbook.engine.runtime.execute.RunOutcome;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the results of tasks that have really run. */
 class ResultFieldsTest extends LocalShellsTestBase {
@@ -86,5 +90,46 @@ class ResultFieldsTest extends LocalShellsTestBase {
                 .containsOnly(
                         "update http://proxy.invalid:3128 [a, *.b]",
                         "no-such-package http://proxy.invalid:3128 [a, *.b]");
+    }
+
+    @Test
+    void reportsTimeoutAndUnknownSubsetAsAnsibleDoes() throws Exception {
+        var result = apply("""
+                - hosts: a
+                  gather_facts: false
+                  tasks:
+                    - {command: sleep 60, timeout: 1, register: slow, ignore_errors: true}
+                    - {command: "false", timeout: 60, register: fast, ignore_errors: true}
+                    - {setup: {gather_subset: netwrok}, register: facts, ignore_errors: true}
+                    - debug: {msg: "{{ slow is timedout }} {{ slow.timedout.period }} {{ fast is timedout }} {{ slow.msg }} {{ facts.msg }}"}
+                """);
+
+        assertThat(result.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
+        assertThat(messages)
+                .contains(
+                        "a: True 1 False Task failed: Timed out after 1 second(s). Bad subset 'netwrok' given to Ansible");
+    }
+
+    @ParameterizedTest
+    @Tag("root")
+    @CsvSource(delimiter = '|', textBlock = """
+            curl | uri: {url: "http://127.0.0.1:PORT/"}                     | curl could not be executed
+            curl | get_url: {url: "http://127.0.0.1:PORT/", dest: DIR/page} | curl is not installed
+            bash | wait_for: {port: PORT, timeout: 1}                       | this wait needs bash
+            """)
+    void doesNotRescueFailureThatOnlyMissingProgramCauses(String program, String task, String cause) throws Exception {
+        shellWrapper =
+                "exec unshare --mount sh -c 'mount --bind /dev/null /usr/bin/" + program + " && exec \"$@\"' sh ";
+        try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            var result = apply("- {hosts: a, gather_facts: false, tasks: [{block: ["
+                    + task.replace("PORT", Integer.toString(server.getLocalPort()))
+                    + "], rescue: [debug: {msg: rescued}]}]}");
+
+            assertThat(result.outcome())
+                    .isNotInstanceOf(RunOutcome.SuccessOutcome.class)
+                    .asString()
+                    .contains(cause);
+            assertThat(messages).doesNotContain("a: rescued");
+        }
     }
 }

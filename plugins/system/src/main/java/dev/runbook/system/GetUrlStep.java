@@ -121,7 +121,14 @@ public final class GetUrlStep extends AbstractStepType<GetUrlStep.Parameters> {
         }
     }
 
+    private final List<String> downloadOptions;
+
     public GetUrlStep() {
+        this(List.of());
+    }
+
+    /** Creates a step that gives curl further options for the download of the file. */
+    public GetUrlStep(List<String> downloadOptions) {
         super(
                 "get-url",
                 Parameters.class,
@@ -129,6 +136,7 @@ public final class GetUrlStep extends AbstractStepType<GetUrlStep.Parameters> {
                         + " checksum. A file that already has the checksum is not downloaded. A rollback restores the"
                         + " replaced file. The step timeout limits the download (default 30m). See [Downloads, archives"
                         + " and files of other hosts](downloads-and-archives.md).");
+        this.downloadOptions = List.copyOf(downloadOptions);
     }
 
     private static String toAlgorithm(String checksum) {
@@ -180,7 +188,7 @@ public final class GetUrlStep extends AbstractStepType<GetUrlStep.Parameters> {
         };
     }
 
-    private static StepPlan planDownload(Parameters parameters, Checksum checksum, StepContext context) {
+    private StepPlan planDownload(Parameters parameters, Checksum checksum, StepContext context) {
         // The plan compares files by SHA-256, which an existing file with the checksum reveals.
         var sha256 = checksum.findSha256()
                 .or(() -> findDigestQuery(parameters)
@@ -188,6 +196,7 @@ public final class GetUrlStep extends AbstractStepType<GetUrlStep.Parameters> {
                         .filter(digests -> digests.requested().equals(checksum.digest()))
                         .map(FileDigestQuery.Digests::sha256));
         var options = new ArrayList<>(listCurlOptions(parameters));
+        options.addAll(downloadOptions);
         if (parameters.checksum().isEmpty() && !parameters.force()) {
             options.add(TransferAction.DownloadUrl.IF_MODIFIED);
         }

@@ -25,7 +25,10 @@ public record OperationFailure(
         /** The program or its working directory is missing or inaccessible, so the program has changed nothing. */
         NOT_STARTED,
         /** The program was terminated by something other than the run, and may have done its work. */
-        EXIT_STATUS_LOST
+        EXIT_STATUS_LOST,
+
+        /** The run has terminated the program at its time limit. */
+        TIMED_OUT
     }
 
     public OperationFailure(

@@ -151,9 +151,12 @@ final class CollectionFilters {
     private static Object removeDuplicates(Object value, Arguments arguments) {
         var items = toList(value);
         // Ansible ignores case by default, unless an item cannot be hashed.
-        boolean comparesExactly = arguments.stream().findAny().isEmpty()
-                && items.stream().anyMatch(item -> item instanceof List || item instanceof Map);
-        return keepDistinct(items, comparesExactly ? item -> item : takeSortKey(arguments));
+        boolean isHashable = items.stream().noneMatch(item -> item instanceof List || item instanceof Map);
+        var given = arguments.stream().toList();
+        if (!isHashable && given.equals(List.of(false))) {
+            throw invalid("\"unique\" cannot ignore case in a list of lists or mappings");
+        }
+        return keepDistinct(items, !isHashable && given.isEmpty() ? item -> item : takeSortKey(arguments));
     }
 
     private static List<Object> keepDistinct(List<Object> items, UnaryOperator<Object> toKey) {

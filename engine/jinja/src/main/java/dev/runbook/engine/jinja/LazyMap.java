@@ -100,7 +100,7 @@ public final class LazyMap extends AbstractMap<Object, Object> {
                                 && !names.contains("!" + key)
                                 && !key.toString()
                                         .matches(
-                                                "skip\\w+|unreachable|msg|rc|std(out|err)(_lines)?|attempts|results|json|false_condition|(changed|failed)_when_result|(failed_when_suppressed_)?exception")))) {
+                                                "skip\\w+|unreachable|timedout|msg|rc|std(out|err)(_lines)?|attempts|results|json|false_condition|(changed|failed)_when_result|(failed_when_suppressed_)?exception")))) {
             throw JinjaException.of(
                     JinjaException.Kind.UNSUPPORTED,
                     Problem.onCommandLine(

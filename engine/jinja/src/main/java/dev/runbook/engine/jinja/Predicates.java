@@ -102,7 +102,7 @@ final class Predicates {
             case "failed", "failure" -> (value, _) -> hasFlag(value, "failed");
             case "skipped", "skip" -> (value, _) -> hasFlag(value, "skipped");
             case "succeeded", "success", "successful" -> (value, _) -> !hasFlag(value, "failed");
-            case "unreachable" -> (value, _) -> hasFlag(value, name);
+            case "unreachable", "timedout" -> (value, _) -> hasFlag(value, name);
             case "reachable" -> (value, _) -> !hasFlag(value, "unreachable");
             case "version", "version_compare" -> Predicates::compareVersions;
             default -> null;

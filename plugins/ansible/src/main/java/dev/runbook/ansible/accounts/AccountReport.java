@@ -13,7 +13,6 @@ final class AccountReport extends ModuleReport {
     static final ModuleReference REFERENCE = ModuleReference.EMPTY
             .refuses("local", SharedNotes.REFUSED_LOCAL)
             .refuses("non_unique", SharedNotes.REFUSED_NON_UNIQUE)
-            .refuses("force", SharedNotes.REFUSED_FORCE)
             .refuses("uid_min uid_max gid_min gid_max", SharedNotes.REFUSED_UID_MIN)
             .returns("name state", ModuleReference.ALWAYS);
 

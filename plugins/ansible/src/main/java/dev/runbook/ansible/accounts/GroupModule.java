@@ -1,5 +1,6 @@
 package dev.runbook.ansible.accounts;
 
+import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.ansible.support.StepModule;
 import dev.runbook.api.module.ModuleArguments;
 import dev.runbook.api.module.ModuleContext;
@@ -26,6 +27,7 @@ public final class GroupModule extends StepModule<GroupStep.Parameters> {
     @Override
     public ModuleReference reference() {
         return AccountReport.REFERENCE
+                .refuses("force", SharedNotes.REFUSED_FORCE)
                 .returns("gid", ModuleReference.ON_DEMAND)
                 .lacks("system", "only repeats an argument");
     }

@@ -1,18 +1,41 @@
 package dev.runbook.ansible.accounts;
 
+import dev.runbook.ansible.support.Script;
+import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.ansible.support.StepModule;
+import dev.runbook.ansible.support.Tasks;
+import dev.runbook.api.action.PathAction;
 import dev.runbook.api.module.ModuleArguments;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
+import dev.runbook.api.module.ModuleHost;
 import dev.runbook.api.module.ModuleReference;
 import dev.runbook.api.module.StepReport;
+import dev.runbook.api.step.StepContext;
+import dev.runbook.api.step.StepPlan;
+import dev.runbook.api.step.StepType;
+import dev.runbook.system.Presence;
 import dev.runbook.system.UserStep;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
 /** The module {@code user}. */
 public final class UserModule extends StepModule<UserStep.Parameters> {
+    private static final Script HOME = new Script(UserModule.class, "home");
+
+    /** Removes the files of a user after the account. Unlike userdel, it retains them for a rollback. */
+    private record RemovalStep<P extends Record>(StepType<P> type, List<String> paths)
+            implements StepType.Decorator<P> {
+        @Override
+        public StepPlan.PlannedActions amend(StepPlan.PlannedActions planned, StepContext context) {
+            var actions = new ArrayList<>(planned.actions());
+            paths.forEach(path -> actions.add(PathAction.remove(path)));
+            return planned.withActions(actions);
+        }
+    }
+
     public UserModule() {
         super(new UserStep(), "user");
     }
@@ -22,6 +45,7 @@ public final class UserModule extends StepModule<UserStep.Parameters> {
         arguments
                 .alias("name", "user")
                 .alias("create_home", "createhome")
+                .ignore("remove", "force")
                 .ignoreIf("update_password", "always")
                 .ignoreIf("group", "");
         if (arguments.values().remove("update_password", "on_create")) {
@@ -33,7 +57,7 @@ public final class UserModule extends StepModule<UserStep.Parameters> {
                     "expiry_day",
                     seconds < 0 ? -1L : Duration.ofSeconds((long) seconds).toDays());
         }
-        for (var name : List.of("remove", "force", "move_home", "generate_ssh_key", "non_unique", "local")) {
+        for (var name : List.of("move_home", "generate_ssh_key", "non_unique", "local")) {
             arguments.ignoreIf(name, "false", "no");
         }
         if (!arguments.values().containsKey("groups")) {
@@ -45,6 +69,27 @@ public final class UserModule extends StepModule<UserStep.Parameters> {
                         .equals(context.host().getStableFacts().get("selinux"))) {
             arguments.ignore("seuser");
         }
+    }
+
+    @Override
+    public ModuleCall call(UserStep.Parameters parameters, ModuleContext context) {
+        var step = (ModuleCall.Step) super.call(parameters, context);
+        if (parameters.state() == Presence.PRESENT || !Tasks.enables("remove").test(context)) {
+            return step;
+        }
+        var paths = context.host()
+                .inspect(
+                        "the home directory of " + parameters.name(),
+                        ModuleHost.createScript(HOME.text(), HOME.name(), parameters.name()))
+                .lines()
+                .toList();
+        if (paths.contains("shared")) {
+            throw context.unsupported(
+                    "`remove` for a home directory that is a link, or does not belong only to " + parameters.name()
+                            + ",",
+                    "leave out `remove`, and remove the user's files with `file`");
+        }
+        return step.plannedBy(new RemovalStep<>(step.type(), paths));
     }
 
     @Override
@@ -66,9 +111,11 @@ public final class UserModule extends StepModule<UserStep.Parameters> {
         return AccountReport.REFERENCE
                 .refuses("hidden login_class profile authorization role", "applies only to systems other than Linux")
                 .refuses(
-                        "remove move_home",
-                        "userdel and usermod keep no copy of the home directory for a rollback. Use `file`, which retains"
-                                + " a removed directory")
+                        "move_home",
+                        "usermod keeps no copy of the home directory for a rollback. Use `copy` and `file`")
+                .limits("remove", "a home directory that is a link, or does not belong only to the user, is refused")
+                .differsHarmlessly(
+                        "force", "does not remove a user who has a running process", SharedNotes.FAILS_INSTEAD)
                 .refuses(
                         "generate_ssh_key ssh_key_bits ssh_key_type ssh_key_file ssh_key_comment ssh_key_passphrase",
                         "a rollback of this step restores the account files, but not the files in an existing home "

@@ -9,6 +9,7 @@ import dev.runbook.api.module.ModuleReference;
 import dev.runbook.engine.jinja.JinjaValue;
 import dev.runbook.system.GetUrlStep;
 import java.util.Map;
+import java.util.Optional;
 
 /** The module {@code get_url}. */
 public final class GetUrlModule extends AbstractModule<FileArguments<GetUrlStep.Parameters>> {
@@ -23,18 +24,17 @@ public final class GetUrlModule extends AbstractModule<FileArguments<GetUrlStep.
         FileArguments.dropIneffective(context.arguments())
                 .ignore("timeout", "backup", "tmp_dest")
                 .ignoreIf("use_proxy", "true", "yes");
-        BasicAuthentication.addHeader(context);
+        BasicAuthentication.moveCredentials(context);
         Conversions.resolvePaths(context, "dest");
         return FileArguments.bind(context, STEP);
     }
 
     @Override
     public ModuleCall call(FileArguments<GetUrlStep.Parameters> arguments, ModuleContext context) {
-        var name = arguments
-                .step()
-                .url()
-                .findPlainText()
-                .map(url -> TransferReport.toFileName(url.replaceFirst("[?#].*", "")));
+        var url = context.givenArguments().getOrDefault("url", "");
+        var name = url instanceof String text
+                ? Optional.of(TransferReport.toFileName(text.replaceFirst("[?#].*", "")))
+                : Optional.<String>empty();
         var report = new TransferReport(context, arguments.request(), name, "checksum_src") {
             @Override
             void describe(Map<String, String> after, Map<String, Object> fields) {
@@ -42,8 +42,8 @@ public final class GetUrlModule extends AbstractModule<FileArguments<GetUrlStep.
             }
         };
         return arguments.toStep(
-                STEP,
-                report.downloading("url").with("url", context.givenArguments().getOrDefault("url", "")));
+                new GetUrlStep(BasicAuthentication.listCurlOptions(context)),
+                report.downloading("url").with("url", url));
     }
 
     @Override

@@ -19,6 +19,7 @@ import dev.runbook.engine.jinja.Values;
 import dev.runbook.system.GetUrlStep;
 import dev.runbook.system.UriStep;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -30,8 +31,8 @@ import java.util.function.Supplier;
 /** The module {@code uri}. */
 public final class UriModule extends AbstractModule<UriStep.Parameters> {
 
-    /** A command that cannot be started has the error number as its status. This is ENOENT. */
-    private static final int NO_SUCH_PROGRAM = 2;
+    /** A command that cannot be started has the error number as its status. These are ENOENT and EACCES. */
+    private static final Set<Long> NOT_STARTED = Set.of(2L, 13L);
 
     public UriModule() {
         super("uri", ModuleTrait.SENDS_REQUEST);
@@ -60,7 +61,7 @@ public final class UriModule extends AbstractModule<UriStep.Parameters> {
             // This is the default of Python's HTTP client.
             BasicAuthentication.putHeader(arguments, "Content-Type", "application/x-www-form-urlencoded");
         }
-        BasicAuthentication.addHeader(context);
+        BasicAuthentication.moveCredentials(context);
         arguments
                 .ignoreIf("body_format", "json", "raw")
                 .ignore("return_content", "timeout")
@@ -92,14 +93,15 @@ public final class UriModule extends AbstractModule<UriStep.Parameters> {
         var timeout = context.keywords()
                 .timeout()
                 .orElse(Duration.ofSeconds(seconds.isEmpty() ? 30 : 30 + 2 * Long.parseLong(seconds)));
-        // As in Ansible, the argument limits the time without progress.
-        List<String> limits = seconds.isEmpty()
-                ? List.of()
-                : List.of("--connect-timeout", seconds, "--speed-limit", "1", "--speed-time", seconds);
-        var action = UriStep.createRequest(parameters, timeout, limits);
+        var options = new ArrayList<>(BasicAuthentication.listCurlOptions(context));
+        if (!seconds.isEmpty()) {
+            // As in Ansible, the argument limits the time without progress.
+            options.addAll(List.of("--connect-timeout", seconds, "--speed-limit", "1", "--speed-time", seconds));
+        }
+        var action = UriStep.createRequest(parameters, timeout, options);
         boolean returnsContent = Tasks.enables("return_content").test(context);
         return new ModuleCall.Command(action, ModuleCall.Purpose.REQUEST, response -> {
-                    if (response.code() == NO_SUCH_PROGRAM) {
+                    if (NOT_STARTED.contains((long) response.code())) {
                         Tasks.requireCurl(context);
                     }
                     var fields = describeResponse(response);

@@ -16,6 +16,7 @@ import dev.runbook.system.ListUpdateStep;
 import dev.runbook.system.PackageStep;
 import dev.runbook.system.Presence;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -71,9 +72,32 @@ public final class AptRepositoryModule extends StepModule<LineInFileStep.Paramet
                         ModuleHost.createScript(SCRIPT.text(), SCRIPT.name(), normalize(source), "/etc/apt")));
     }
 
+    /** A private source is edited only in its own list, so no other list may have it. Only names of servers leave the host. */
+    private static void requireNoOtherList(LineInFileStep.Parameters parameters, ModuleContext context) {
+        var source = context.givenArguments().getOrDefault("repo", "");
+        var servers = context.host()
+                .inspect(
+                        "the servers in the lists of apt",
+                        ModuleHost.createScript(SCRIPT.text(), SCRIPT.name(), "", "/etc/apt"));
+        for (var line : servers.lines().toList()) {
+            var words = line.split(" ", 2);
+            if (!words[1].equals(parameters.path())
+                    && context.evaluate("server in source", Map.of("server", words[0], "source", source))
+                            .equals(true)) {
+                throw context.unsupported(
+                        "a private source that may also be in " + words[1],
+                        "set `filename` to that list, or move the login to /etc/apt/auth.conf.d");
+            }
+        }
+    }
+
     @Override
     public ModuleCall call(LineInFileStep.Parameters parameters, ModuleContext context) {
-        var matches = searchExistingSources(context).orElse("");
+        var matches = searchExistingSources(context).orElse(null);
+        if (matches == null) {
+            requireNoOtherList(parameters, context);
+            matches = "";
+        }
         boolean isPresent = parameters.state() == Presence.PRESENT;
         var step = (ModuleCall.Step) super.call(parameters, context);
         boolean changes = isPresent;
@@ -83,9 +107,7 @@ public final class AptRepositoryModule extends StepModule<LineInFileStep.Paramet
             changes = !edits.paths().isEmpty();
             step = ModuleCall.step(LISTS, edits).reporting(step.report()).writingTo("/etc/apt");
         }
-        var given = context.givenArguments();
-        var updates = given.getOrDefault("update_cache", given.getOrDefault("update-cache", true));
-        if (!changes || !ModuleArguments.parseBoolean(updates).orElse(true)) {
+        if (!changes || !updatesLists(context)) {
             return step;
         }
         context.arguments().flags().add(PackageModule.LISTS_UPDATED + 0);
@@ -97,6 +119,13 @@ public final class AptRepositoryModule extends StepModule<LineInFileStep.Paramet
                 PackageEnvironment.listAssignments(context)));
     }
 
+    private static boolean updatesLists(ModuleContext context) {
+        var given = context.givenArguments();
+        return ModuleArguments.parseBoolean(
+                        given.getOrDefault("update_cache", given.getOrDefault("update-cache", true)))
+                .orElse(true);
+    }
+
     @Override
     protected Optional<String> findDestination(LineInFileStep.Parameters parameters) {
         return Optional.of(parameters.path());
@@ -105,8 +134,21 @@ public final class AptRepositoryModule extends StepModule<LineInFileStep.Paramet
     @Override
     protected StepReport createReport(LineInFileStep.Parameters parameters, ModuleContext context) {
         var given = context.givenArguments();
-        return new ModuleReport(context, "")
-                .with("repo", given.getOrDefault("repo", ""))
+        var report = new ModuleReport(context, "") {
+            @Override
+            public void addFields(Ending ending, Map<Object, Object> result) {
+                if (ending.hasFailed()
+                        && context.handlesFailure()
+                        && parameters.state() == Presence.PRESENT
+                        && updatesLists(context)) {
+                    throw context.unsupported(
+                            "continuing after this failure, which may leave the new source in place,",
+                            "set `update_cache: false`, and update the lists with `apt`");
+                }
+                super.addFields(ending, result);
+            }
+        };
+        return report.with("repo", given.getOrDefault("repo", ""))
                 .with("state", given.getOrDefault("state", "present"));
     }
 
@@ -130,20 +172,13 @@ public final class AptRepositoryModule extends StepModule<LineInFileStep.Paramet
                         "state",
                         "a list stays as an empty file after its last source is removed",
                         "remove the file with `file`")
-                .warnsIf(
-                        context -> searchExistingSources(context).isEmpty(),
+                .limits(
                         "repo",
-                        "with a secret or `no_log`, only the file that `filename` or the address names is searched",
-                        "check that no other list has the source")
-                .warnsIf(
-                        context -> context.handlesFailure()
-                                && Tasks.has("state", "absent")
-                                        .or(Tasks.has("update_cache", "false|no"))
-                                        .negate()
-                                        .test(context),
+                        "with a secret or `no_log`, the task is refused if another list than its own has a source on the same server")
+                .differsHarmlessly(
                         "update_cache",
-                        "if the update of the lists fails, the new source stays, where Ansible would remove it",
-                        "remove the source after a failure, with `state: absent`")
+                        "a playbook cannot ignore or rescue a failed update for a new source, which Ansible would remove again",
+                        SharedNotes.FAILS_INSTEAD)
                 .differsHarmlessly("install_python_apt", "has no effect", "hosts need no Python")
                 .returns("repo state", ModuleReference.ALWAYS)
                 .lacks(

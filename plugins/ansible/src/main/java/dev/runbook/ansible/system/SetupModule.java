@@ -3,6 +3,7 @@ package dev.runbook.ansible.system;
 import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.Conversions;
 import dev.runbook.ansible.support.SharedNotes;
+import dev.runbook.api.module.InvalidArgumentException;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
@@ -15,6 +16,13 @@ import java.util.regex.Pattern;
 public final class SetupModule extends AbstractModule<SetupModule.Arguments> {
     /** A set of characters, or one character that cannot be a part of a name. */
     private static final Pattern WILDCARD = Pattern.compile("\\[!?(?:\\w-\\w|\\w)++]|\\W");
+
+    /** The names that Ansible accepts in {@code gather_subset}. */
+    private static final Pattern SUBSET =
+            Pattern.compile("!.*|all|min|(all|default)_ipv[46](_addresses)?|apparmor|architecture|caps|(is_)?chroot"
+                    + "|cmdline|date_time|devices|distribution\\w*|dns|(effective|real)_\\w+|env|facter|fibre_channel_wwn|fips|hardware|interfaces"
+                    + "|iscsi|kernel(_version)?|loadavg|local|lsb|machine(_id)?|mounts|network|nvme|ohai|os_family|(pkg|service)_mgr|platform"
+                    + "|processor\\w*|python(_version)?|selinux|ssh_\\w+|system\\w*|user(_\\w+)?|virtual\\w*");
 
     /** The arguments. {@code filters} has shell patterns for the names of facts, and is empty for all facts. */
     public record Arguments(List<String> filters, List<String> subsets) {}
@@ -34,6 +42,11 @@ public final class SetupModule extends AbstractModule<SetupModule.Arguments> {
     public ModuleCall call(Arguments arguments, ModuleContext context) {
         var filters = arguments.filters().stream().map(SetupModule::toPattern).toList();
         var subsets = arguments.subsets();
+        for (var subset : subsets) {
+            if (!SUBSET.matcher(subset.strip()).matches()) {
+                throw new InvalidArgumentException("Bad subset '" + subset + "' given to Ansible");
+            }
+        }
         // A playbook may name a backup after the time, and use that name again after this task.
         boolean keepsTime = subsets.contains("!date_time")
                 || (subsets.contains("!min") && subsets.contains("!all") && !subsets.contains("date_time"));

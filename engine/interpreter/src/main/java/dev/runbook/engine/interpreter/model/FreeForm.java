@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -46,6 +47,10 @@ public final class FreeForm {
             arguments.put(ModuleSyntax.FREE_FORM, createScalar(scalar, rest.strip()));
         }
         return arguments;
+    }
+
+    public static String findFirstWord(String text) {
+        return WORD.matcher(text).results().map(MatchResult::group).findFirst().orElse("");
     }
 
     private static String unescape(String text) {

@@ -3,6 +3,7 @@ package dev.runbook.engine.interpreter.model;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SourcePosition;
 import dev.runbook.api.module.ModuleReference;
+import dev.runbook.api.module.ModuleSyntax;
 import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.language.Concealment;
@@ -14,11 +15,12 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Collects the errors and warnings of a playbook until the engine takes them. */
 public final class ProblemLog {
     private static final Pattern SEARCH_IN_MESSAGE = Pattern.compile(
-            "\\bin +\\(?[\\w.]+(\\.msg\\b|\\[.msg.])|(\\.msg|\\[.msg.])(\\.|[^(]* (==|!=|is (not )?(search|match|regex)))");
+            "\\bin +\\(?[\\w.]+(\\.msg\\b|\\[.msg.])|(\\.msg|\\[.msg.])(\\.|[^(]* (==|!=|is (not )?(search|match|regex|contains)))");
 
     private final ForecastLimits limits;
     private final Set<Problem> problems = new LinkedHashSet<>();
@@ -121,16 +123,20 @@ public final class ProblemLog {
     }
 
     /** Warns of the conditions that search the message of a failure, because only the run can tell whether that works. */
-    public void warnAboutTestsOfMessages(Task task) {
-        for (var keyword : List.of("when", "changed_when", "failed_when", "until")) {
-            if (task.find(keyword).stream()
-                    .flatMap(YamlValue::streamScalars)
-                    .anyMatch(text -> SEARCH_IN_MESSAGE.matcher(text.text()).find())) {
-                warnOfDifference(
-                        task.own().position(),
-                        "the condition tests `msg`. If a failure has other words than in Ansible and lacks the text, the run fails here",
-                        "test `failed`, `rc`, `stderr` or `status` instead");
-            }
+    public void warnAboutTestsOfMessages(Task task, ModuleSyntax syntax) {
+        var conditions = new ArrayList<YamlValue>();
+        Stream.of("when", "changed_when", "failed_when", "until")
+                .forEach(keyword -> task.find(keyword).ifPresent(conditions::add));
+        if (task.getCall().value() instanceof YamlValue.Mapping arguments) {
+            syntax.conditions().forEach(name -> Task.find(arguments, name).ifPresent(conditions::add));
+        }
+        if (conditions.stream()
+                .flatMap(YamlValue::streamScalars)
+                .anyMatch(text -> SEARCH_IN_MESSAGE.matcher(text.text()).find())) {
+            warnOfDifference(
+                    task.own().position(),
+                    "the condition tests `msg`. If a failure has other words than in Ansible and lacks the text, the run fails here",
+                    "test `failed`, `rc`, `stderr` or `status` instead");
         }
     }
 

@@ -17,7 +17,14 @@ public final class Refusals {
     private Refusals() {}
 
     public static JinjaException create(String code, String summary, String hint) {
-        return JinjaException.of(JinjaException.Kind.UNSUPPORTED, Problem.onCommandLine(code, summary, hint));
+        return create(Problem.onCommandLine(code, summary, hint));
+    }
+
+    public static JinjaException create(Problem problem) {
+        var failure = JinjaException.of(JinjaException.Kind.UNSUPPORTED, problem);
+        return problem.where() instanceof Problem.ProblemLocation.FileLocation(var position)
+                ? failure.at(position)
+                : failure;
     }
 
     public static JinjaException unsupported(String construct, String hint) {
@@ -31,13 +38,12 @@ public final class Refusals {
 
     /** Returns whether Ansible would fail too. Nothing can ignore or rescue any other error, because it is our limit. */
     public static boolean isTaskFailure(JinjaException error) {
-        if (error.problem().isPresent()) {
-            return error.problem()
-                    .get()
-                    .code()
-                    .matches("file-missing|unknown-variable|expression-failed|template-failed");
-        }
-        return error.kind() == JinjaException.Kind.UNDEFINED || error.kind() == JinjaException.Kind.INVALID;
+        return error.kind() == JinjaException.Kind.UNDEFINED
+                || error.kind() == JinjaException.Kind.INVALID
+                || error.problem()
+                        .map(Problem::code)
+                        .orElse("")
+                        .matches("file-missing|unknown-variable|expression-failed|template-failed");
     }
 
     /** Returns whether an error names a construct, rather than a value. */

@@ -139,7 +139,7 @@ final class TaskContext implements ModuleContext {
         var problems = new ArrayList<Problem>();
         return type.cast(new StepParameterBinder(sources.files().environment(), problems::add)
                 .convertParameters(type, moduleName(), values, task.own().position())
-                .orElseThrow(() -> JinjaException.of(JinjaException.Kind.INVALID, problems.getFirst())));
+                .orElseThrow(() -> JinjaException.of(JinjaException.Kind.UNSUPPORTED, problems.getFirst())));
     }
 
     /** Converts a value as Ansible's argument validation does. */

@@ -1,9 +1,11 @@
 package dev.runbook.engine.interpreter.modules;
 
+import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.StepReport;
 import dev.runbook.engine.formats.text.SpellingSuggester;
+import dev.runbook.engine.interpreter.model.Task;
 import dev.runbook.engine.interpreter.stage.StepResult;
 import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.jinja.JinjaValue;
@@ -35,7 +37,7 @@ public final class TaskResults {
 
     /** The fields that the keywords and the outcome of a task can give to any result. */
     private static final Pattern COMMON_FIELD = Pattern.compile(
-            "(changed|failed)(_when_result)?|skipped|skip_reason|false_condition|msg|attempts|(failed_when_suppressed_)?exception");
+            "(changed|failed)(_when_result)?|skipped|skip_reason|false_condition|msg|attempts|timedout|(failed_when_suppressed_)?exception");
 
     private TaskResults() {}
 
@@ -131,10 +133,7 @@ public final class TaskResults {
         }
         if (call instanceof ModuleCall.Command command) {
             addCommandFields(command, step, fields);
-            if (hasFailed && step.command().isEmpty()) {
-                // The result of a step does not say whether it has run out of time.
-                fields.put(LazyMap.UNAVAILABLE_KEYS, List.of("timedout"));
-            }
+
         } else if (call instanceof ModuleCall.Step planned && planned.isPrediction() && !hasFailed) {
             fields.put(LazyMap.UNAVAILABLE_KEYS, List.of("*", "msg"));
         } else {
@@ -154,6 +153,22 @@ public final class TaskResults {
             addUnavailableFields(result, unavailable);
         }
         return result;
+    }
+
+    /** Adds the fields that the keywords {@code timeout} and {@code async} give to the result of a command. */
+    public static void addTimeLimit(Map<Object, Object> result, StepResult step, Task task, Evaluation evaluated) {
+        var limit = task.findInherited("timeout").flatMap(_ -> evaluated.timeout());
+        if (limit.isPresent()
+                && step.failure()
+                        .filter(failure -> failure.hasKind(OperationFailure.Kind.TIMED_OUT))
+                        .isPresent()) {
+            long seconds = limit.get().toSeconds();
+            result.put("msg", "Task failed: Timed out after " + seconds + " second(s).");
+            result.put("timedout", Map.of("period", seconds));
+        }
+        if (task.findInherited("async").isPresent()) {
+            addUnavailableFields(result, List.of("ansible_job_id", "results_file", "started", "finished"));
+        }
     }
 
     /** Refuses further fields, unless the result has them. */

@@ -83,7 +83,7 @@ public record PlayReader(PlaybookFiles files, Stages stages, Play play, StaticEv
                     readTasks(task.find("always"), task));
         }
         var register = task.find("register").orElse(null);
-        if (register != null && !(register instanceof Scalar name && !name.isTemplate())) {
+        if (register != null && !(register instanceof Scalar name && name.text().matches("[A-Za-z_]\\w*"))) {
             throw Refusals.unsupported(
                             "a value of `register` other than a name",
                             "register the result under one name, and derive the other variables with `set_fact`")
@@ -91,8 +91,9 @@ public record PlayReader(PlaybookFiles files, Stages stages, Play play, StaticEv
         }
         LoopSyntax.check(task);
         var module = task.getModule();
-        if (module.equals("action") || module.equals("local_action")) {
-            return readTask(rewriteAction(task));
+        var action = findActionName(task).filter(name -> !name.isTemplate());
+        if (action.isPresent()) {
+            return readAction(task, action.get().text());
         }
         if (task.findControl().filter(PlayControl::isInclude).isPresent()) {
             rejectKeys(task, module, key -> key.matches("become.*|delegate_to|environment"));
@@ -123,42 +124,57 @@ public record PlayReader(PlaybookFiles files, Stages stages, Play play, StaticEv
         }
     }
 
-    /** Turns {@code action: MODULE ARGUMENTS} into the usual form. */
-    private static Task rewriteAction(Task task) {
+    /** Returns the name of the module in {@code action} or {@code local_action}, which may be a template. */
+    public static Optional<Scalar> findActionName(Task task) {
         var call = task.getCall();
-        var entries = new ArrayList<>(Task.without(task.own(), call.name()).entries());
+        if (!task.getModule().matches("(local_)?action")) {
+            return Optional.empty();
+        }
         if (call.value() instanceof Mapping mapping
                 && Task.find(mapping, "module").orElse(null) instanceof Scalar module) {
-            if (!module.text().strip().matches("[\\w.]+")) {
-                throw Refusals.unsupported(
-                                "a template or arguments in the name of a module",
-                                "write the module as the key of its arguments")
-                        .at(module.position());
-            }
+            return Optional.of(module);
+        }
+        if (call.value() instanceof Scalar text) {
+            return Optional.of(FreeForm.createScalar(text, FreeForm.findFirstWord(text.text())));
+        }
+        throw Refusals.invalid(call.value(), "an action must name a module");
+    }
+
+    /** Reads {@code action: MODULE ARGUMENTS} like the usual form, given the evaluated name of the module. */
+    public PlayNode readAction(Task task, String module) {
+        var call = task.getCall();
+        var written = findActionName(task).orElseThrow();
+        if (!module.strip().matches("[\\w.]+")) {
+            throw Refusals.unsupported(
+                            "text other than a name as the module of an action",
+                            "write the module as the key of its arguments")
+                    .at(written.position());
+        }
+        var key = FreeForm.createScalar(call.key(), module.strip());
+        var entries = new ArrayList<>(Task.without(task.own(), call.name()).entries());
+        if (call.value() instanceof Mapping mapping) {
             var arguments = new ArrayList<>(Task.find(mapping, "args")
                     .map(value -> Task.asMapping(value, "args").entries())
                     .orElse(List.of()));
             var given = arguments.stream().map(MappingEntry::name).toList();
-            arguments.addAll(mapping.filter(key -> !key.matches("module|args") && !given.contains(key))
+            arguments.addAll(mapping.filter(name -> !name.matches("module|args") && !given.contains(name))
                     .entries());
-            entries.add(new MappingEntry(module, new Mapping(mapping.position(), arguments)));
+            entries.add(new MappingEntry(key, new Mapping(mapping.position(), arguments)));
         } else if (call.value() instanceof Scalar text) {
-            var words = (text.text().strip() + " ").split("\\s", 2);
-            if (words[0].contains("{")) {
-                throw Refusals.unsupported(
-                                "a template as the name of a module",
-                                "write one task for each module, and select it with `when`")
-                        .at(text.position());
-            }
-            entries.add(new MappingEntry(text.withText(words[0]), FreeForm.createScalar(text, words[1])));
-        } else {
-            throw Refusals.invalid(call.value(), "an action must name a module");
+            entries.add(new MappingEntry(
+                    key,
+                    FreeForm.createScalar(
+                            text,
+                            text.text()
+                                    .strip()
+                                    .substring(written.text().length())
+                                    .strip())));
         }
         if (call.name().equals("local_action")) {
             entries.add(new MappingEntry(
                     call.key().withText("delegate_to"), call.key().withText("localhost")));
         }
-        return task.withKeys(new Mapping(task.own().position(), entries));
+        return readTask(task.withKeys(new Mapping(task.own().position(), entries)));
     }
 
     /** Reads the file that {@code include} names, as the children of {@code parent}. */
@@ -172,7 +188,9 @@ public record PlayReader(PlaybookFiles files, Stages stages, Play play, StaticEv
     /** Reads the role of an {@code include_role} or {@code import_role} task. */
     public PlayNode.RoleRun readIncludedRole(ModuleArguments arguments, Task parent, boolean isStatic) {
         var name = arguments.alias("name", "role").takeText("name");
-        boolean isPublic = arguments.takeFlag("public", isStatic && !files.isEnabled("private_role_vars"));
+        // As in Ansible, the setting also makes an included role public if it is explicitly false.
+        boolean isPublic = arguments.takeFlag(
+                "public", !files.findFlag("private_role_vars").orElse(!isStatic));
         boolean allowsDuplicates = arguments.takeFlag("allow_duplicates", true);
         var parts = new HashMap<String, String>();
         for (var part : List.of("tasks", "vars", "defaults", "handlers")) {

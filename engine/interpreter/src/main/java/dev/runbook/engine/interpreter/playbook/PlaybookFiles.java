@@ -52,8 +52,6 @@ public final class PlaybookFiles {
     private static final Map<String, String> DEFAULT_SETTINGS = Map.of(
             "defaults.hash_behaviour",
             "replace",
-            "defaults.playbook_vars_root",
-            "top",
             "defaults.executable",
             "((/usr)?/bin/)?sh",
             "defaults.gathering",
@@ -140,7 +138,11 @@ public final class PlaybookFiles {
 
     /** Returns whether a setting in the section {@code defaults} is true. */
     public boolean isEnabled(String setting) {
-        return findSetting(setting).flatMap(ModuleArguments::parseBoolean).orElse(false);
+        return findFlag(setting).orElse(false);
+    }
+
+    public Optional<Boolean> findFlag(String setting) {
+        return findSetting(setting).flatMap(ModuleArguments::parseBoolean);
     }
 
     /** Returns the value of {@code ansible_managed}. A setting with placeholders matters only to a task that reads the value. */

@@ -1,5 +1,6 @@
 package dev.runbook.engine.interpreter.run;
 
+import dev.runbook.api.model.Problem;
 import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.interpreter.model.Refusals;
 import dev.runbook.engine.interpreter.model.Role;
@@ -17,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -81,11 +83,15 @@ record HandlerNotifications(
         // A role that the forecast could not read may define the handler.
         var handlers = findHandlers(topic, host);
         if (handlers.isEmpty() && !stages.limits().mayUseAnyHost()) {
-            throw Refusals.create(
-                            "unknown-handler",
-                            "no handler has the name or the topic \"" + topic + "\"",
-                            "define the handler, or correct the name")
-                    .at(run.task.findInherited("notify").orElseThrow().position());
+            var problem = Problem.at(
+                    run.task.findInherited("notify").orElseThrow().position(),
+                    "unknown-handler",
+                    "no handler has the name or the topic \"" + topic + "\"",
+                    "define the handler, or correct the name");
+            if (scopes.sources().files().findFlag("error_on_missing_handler").orElse(true)) {
+                throw Refusals.create(problem);
+            }
+            stages.problems().report(problem.asWarning());
         }
         recordDue(handlers, trigger, run);
         host.topics.merge(topic, trigger, Trigger::or);
@@ -115,6 +121,7 @@ record HandlerNotifications(
         host.topics.clear();
     }
 
+    /** As in Ansible, the last role or block with a handler of some name wins, and the first such handler within it. */
     private List<Task> findHandlers(String topic, HostState host) {
         Optional<Task> byName = Optional.empty();
         var byTopic = new LinkedHashMap<String, Task>();
@@ -122,18 +129,33 @@ record HandlerNotifications(
             var scope = scopes.create(handler, host);
             var name = handler.find("name").flatMap(value -> tryEvaluate(scope, value));
             var role = handler.findRole().map(Role::name).orElse("");
-            if (name.filter(text -> Stream.of("", role + " : ", role.substring(role.lastIndexOf('.') + 1) + " : ")
-                            .anyMatch(prefix -> topic.equals(prefix + text)))
-                    .isPresent()) {
-                byName = Optional.of(handler);
+            Predicate<String> isNotified =
+                    text -> Stream.of("", role + " : ", role.substring(role.lastIndexOf('.') + 1) + " : ")
+                            .anyMatch(prefix -> topic.equals(prefix + text));
+            if (name.filter(isNotified).isPresent()) {
+                byName = Optional.of(select(byName.orElse(handler), handler));
             }
             if (handler.find("listen").stream()
                     .flatMap(YamlValue::streamScalars)
-                    .anyMatch(each -> each.text().equals(topic))) {
-                byTopic.put(name.orElse(handler.own().position().toString()), handler);
+                    .anyMatch(each -> isNotified.test(each.text()))) {
+                byTopic.merge(name.orElse(handler.own().position().toString()), handler, HandlerNotifications::select);
             }
         }
         return Stream.concat(byName.stream(), byTopic.values().stream()).toList();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Each use of a role has its own handlers, even if the uses are equal.
+    private static Task select(Task earlier, Task later) {
+        return earlier.findRole().orElse(null) == later.findRole().orElse(null)
+                        && listBlocks(earlier).equals(listBlocks(later))
+                ? earlier
+                : later;
+    }
+
+    private static List<YamlValue.Mapping> listBlocks(Task handler) {
+        return handler.parents().stream()
+                .filter(keys -> keys.keys().contains("block"))
+                .toList();
     }
 
     private static Optional<String> tryEvaluate(TaskScope scope, YamlValue name) {

@@ -219,7 +219,8 @@ record ItemJudge(ItemRun item, Task task, ItemResult result, Stages stages) {
 
     /** A `rescue` section may search the message for Ansible's words. */
     private static String toMessage(JinjaException error) {
-        return OwnWording.mark(error.reason().replaceFirst("variable \"(\\w+)\" is undefined", "'$1' is undefined"));
+        return OwnWording.mark(
+                "Task failed: " + error.reason().replaceFirst("variable \"(\\w+)\" is undefined", "'$1' is undefined"));
     }
 
     /** Refuses an unsupported item, unless it is skipped or only the run can tell whether it is reached. */

@@ -618,6 +618,10 @@ final class ItemRun {
         }
         var found = written.getResult();
         // A field such as a diff may contain a private file.
-        return secrecy.use(sources.privacy().track(() -> TaskResults.ofStep(call, found)));
+        return secrecy.use(sources.privacy().track(() -> {
+            var fields = TaskResults.ofStep(call, found);
+            TaskResults.addTimeLimit(fields, found, task, evaluated);
+            return fields;
+        }));
     }
 }

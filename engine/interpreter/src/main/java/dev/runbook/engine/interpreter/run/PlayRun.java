@@ -693,6 +693,11 @@ final class PlayRun {
             PlayReader.requireValidHandler(task);
         }
         boolean runsOnce = !isFree && !task.is(PlayControl.META) && scope.mayHaveFlag("run_once", true);
+        var action = PlayReader.findActionName(task);
+        if (action.isPresent()) {
+            runComputedAction(task, action.get(), runsOnce ? hosts.subList(0, 1) : hosts);
+            return;
+        }
         if (typed.isPresent()) {
             reachedSteps.checkFailureHandling(task, typed.get(), hosts.getFirst().rescueDepth > 0, stages.isInAlways());
             // A handler that failed after such a step could not get the old files back.
@@ -745,7 +750,7 @@ final class PlayRun {
         }
         typed.ifPresent(step -> reachedSteps.record(task, step, runs));
         taskListener.accept(runs.size());
-        problems.warnAboutTestsOfMessages(task);
+        problems.warnAboutTestsOfMessages(task, sources.modules().getSyntax(task));
         guards.record(task, name, scope, runs, sources.modules().has(task, ModuleTrait.ALWAYS_FAILS));
         recordFailures(task, runs, runsOnce);
         for (var run : runs) {
@@ -763,6 +768,21 @@ final class PlayRun {
         if (hasCheckpoint(task, scope)) {
             writeCheckpoint(task, runs);
         }
+    }
+
+    /** Runs a task whose module is a template. The hosts that select the same module run it together. */
+    private void runComputedAction(Task task, YamlValue name, List<HostState> hosts) {
+        if (isInHandler) {
+            throw Refusals.unsupported(
+                    "a template as the module of a handler",
+                    "write one handler for each module, and select it with `when`");
+        }
+        var byModule = new LinkedHashMap<String, List<HostState>>();
+        for (var host : hosts) {
+            var module = stages.evaluate(task, () -> scopes.create(task, host).evaluateText(name));
+            byModule.computeIfAbsent(module, _ -> new ArrayList<>()).add(host);
+        }
+        byModule.forEach((module, selected) -> run(List.of(reader.readAction(task, module)), selected));
     }
 
     /** Evaluates the loops, and ends the play if their items, the hosts and the enclosing loops multiply to too much work. */

@@ -385,7 +385,12 @@ final class TaskRun {
     void publishFailure() {
         var name = new TaskLoop(createScope(Map.of())).findName();
         var description = new TreeMap<String, Object>(Map.of(
-                "name", name.orElse(""), "action", task.getCall().name(), LazyMap.UNAVAILABLE_KEYS, List.of("*")));
+                "name",
+                name.orElse(""),
+                "action",
+                task.getCall().name(),
+                LazyMap.UNAVAILABLE_KEYS,
+                List.of("*", "!parent")));
         state.data.setVariable("ansible_failed_task", description);
         state.data.setVariable("ansible_failed_result", toVariable());
     }

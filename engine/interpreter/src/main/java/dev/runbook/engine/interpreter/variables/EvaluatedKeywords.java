@@ -199,15 +199,8 @@ public final class EvaluatedKeywords implements TaskKeywords {
 
     /** Returns the host that {@code delegate_to} names, unless that is the own host. Refuses an unknown host. */
     public Optional<InventoryHost> findNamedDelegate() {
-        int randomDraws = sources.seeds().countDraws();
-        var named = scope.findKeyword("delegate_to");
-        if (sources.seeds().countDraws() > randomDraws) {
-            // The keyword is evaluated several times, and the plan must name the host.
-            throw Refusals.unsupported(
-                    "a random value without `seed` in `delegate_to`", "use `random(seed=inventory_hostname)`");
-        }
-        return named.map(Values::toText)
-                .filter(name -> !name.equals(scope.host().name()) && !name.isEmpty())
+        return findDelegateName()
+                .filter(name -> !name.equals(scope.host().name()))
                 .map(name -> findHostOrLocalhost(name)
                         .filter(sources.inventory()::checkConnection)
                         .orElseThrow(() -> Refusals.create(
@@ -216,12 +209,23 @@ public final class EvaluatedKeywords implements TaskKeywords {
                                 "add the host to the inventory")));
     }
 
+    Optional<String> findDelegateName() {
+        int randomDraws = sources.seeds().countDraws();
+        var named = scope.findKeyword("delegate_to");
+        if (sources.seeds().countDraws() > randomDraws) {
+            // The keyword is evaluated several times, and the plan must name the host.
+            throw Refusals.unsupported(
+                    "a random value without `seed` in `delegate_to`", "use `random(seed=inventory_hostname)`");
+        }
+        return named.map(Values::toText).filter(name -> !name.isEmpty());
+    }
+
     /** Returns the host that {@code delegate_facts} selects, which may be the task's own host. */
     public Optional<InventoryHost> findFactOwner() {
         if (!scope.findFlag("delegate_facts").orElse(false)) {
             return Optional.empty();
         }
-        return scope.findKeyword("delegate_to").flatMap(name -> findHostOrLocalhost(Values.toText(name)));
+        return findDelegateName().flatMap(this::findHostOrLocalhost);
     }
 
     private Optional<InventoryHost> findHostOrLocalhost(String name) {

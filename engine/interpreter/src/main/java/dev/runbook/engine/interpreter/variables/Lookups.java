@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -159,6 +160,7 @@ record Lookups(TaskScope scope, boolean isLoop) {
                                         "glob " + pattern + " in " + files.listSearchPath(scope.task(), scope.play()),
                                         () -> glob(pattern).toList())
                                 .stream());
+            case "config" -> streamNames(terms).map(this::readFlag);
             case "pipe" ->
                 new RunTimeLookups(scope).runCommands(streamNames(terms).toList()).stream();
 
@@ -195,6 +197,13 @@ record Lookups(TaskScope scope, boolean isLoop) {
             results.add(files.readTemplate(path, syntax).evaluate(variables::lookUp));
         }
         return results;
+    }
+
+    private boolean readFlag(String setting) {
+        if (!setting.matches("ALLOW_BROKEN_CONDITIONALS|DEFAULT_(FORCE_HANDLERS|PRIVATE_ROLE_VARS)")) {
+            throw Refusals.unsupported("the lookup config for " + setting, "pass the value with -e");
+        }
+        return scope.sources.files().isEnabled(setting.replace("DEFAULT_", "").toLowerCase(Locale.ROOT));
     }
 
     private Object readEnvironment(String name, Object fallback) {

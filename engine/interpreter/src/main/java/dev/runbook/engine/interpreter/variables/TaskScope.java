@@ -312,13 +312,8 @@ public final class TaskScope {
 
     /** Throws the problem of an expression that the loader has checked. The report of the task names the host. */
     public void fail(Problem problem) {
-        var failure = JinjaException.of(
-                JinjaException.Kind.INVALID,
-                problem.withSummary(
-                        problem.summary().replaceFirst("^on host " + Pattern.quote(state.name()) + "[:,] ", "")));
-        throw problem.where() instanceof Problem.ProblemLocation.FileLocation(var position)
-                ? failure.at(position)
-                : failure;
+        throw Refusals.create(problem.withSummary(
+                problem.summary().replaceFirst("^on host " + Pattern.quote(state.name()) + "[:,] ", "")));
     }
 
     /** Returns {@code inputs}, {@code run} or {@code steps}. A playbook has only the outputs of its typed steps. */
@@ -354,6 +349,9 @@ public final class TaskScope {
     }
 
     private Optional<Object> findFact(String name) {
+        if (state.facts.isPresent() && name.matches("gather_subset|module_setup")) {
+            throw JinjaException.unsupported("the fact " + name);
+        }
         if (!name.startsWith("ansible_")) {
             return findIn(List.of(state.moduleFacts), name);
         }
@@ -455,6 +453,8 @@ public final class TaskScope {
                         .map(subject -> read(Variable.unknown(subject, false)))
                         .orElse(null);
             case "hostvars" -> viewHosts();
+            case "ansible_delegated_vars" ->
+                orUndefined(name, findDelegateName().map(this::viewDelegate));
             case "ansible_check_mode", "ansible_diff_mode" -> false;
             case "ansible_verbosity" -> 0L;
             case "ansible_version" ->
@@ -574,7 +574,7 @@ public final class TaskScope {
         var scope = with(Map.of());
         scope.isInDelegateKeyword = true;
         try {
-            return scope.findKeyword("delegate_to").map(Values::toText).filter(name -> !name.isEmpty());
+            return scope.keywords().findDelegateName();
         } catch (JinjaException e) {
             // The list of a loop is evaluated before the item that names the delegate.
             if (e.kind() == JinjaException.Kind.UNDEFINED) {
@@ -615,6 +615,20 @@ public final class TaskScope {
         };
         return LazyMap.withSharedKeys(Set.of("inventory_hostname"), values)
                 .withIncompleteKeys("the variables of a host");
+    }
+
+    /** Returns the variables that the task would have on its delegate, by the name of that host. */
+    private Object viewDelegate(String name) {
+        var inventory = sources.inventory();
+        var host = inventory
+                .current()
+                .findHost(name)
+                .orElseThrow(
+                        () -> JinjaException.unsupported("ansible_delegated_vars for a host outside the inventory"));
+        var scope = new TaskScope(
+                sources, play, members, task, inventory.getData(host), Map.of("inventory_hostname", state.name()));
+        scope.origin = origin;
+        return Map.of(name, view(scope));
     }
 
     /** Returns {@code hostvars}, whose entries have neither the variables of the play nor those of its roles. */
@@ -861,7 +875,10 @@ public final class TaskScope {
         if (!(value instanceof String text)) {
             return toBoolean(value, condition);
         }
-        var source = sources.files().findSourceOfText(text).orElseThrow(() -> createNotBooleanException(condition));
+        // Ansible also trusts the inventory, so the playbook cannot handle this error.
+        var source = sources.files()
+                .findSourceOfText(text)
+                .orElseThrow(() -> Refusals.create(describeNotBoolean(condition)));
         return toBoolean(sources.files().parseCondition(source).evaluate(this::lookUp), condition);
     }
 
@@ -870,13 +887,13 @@ public final class TaskScope {
         if (value instanceof Boolean || sources.files().isEnabled("allow_broken_conditionals")) {
             return Values.isTrue(value);
         }
-        throw createNotBooleanException(condition);
+        throw JinjaException.of(JinjaException.Kind.INVALID, describeNotBoolean(condition))
+                .at(condition.position());
     }
 
-    private static JinjaException createNotBooleanException(YamlValue condition) {
-        var problem = ExpressionErrors.createNotBooleanProblem(
+    private static Problem describeNotBoolean(YamlValue condition) {
+        return ExpressionErrors.createNotBooleanProblem(
                 condition.position(), "the condition does not evaluate to true or false");
-        return JinjaException.of(JinjaException.Kind.INVALID, problem).at(condition.position());
     }
 
     /** Returns the arguments of the task's module as YAML, or as values if a template has supplied all of them. */
@@ -917,6 +934,11 @@ public final class TaskScope {
         for (var written : task.listInherited("module_defaults")) {
             for (var part : Task.listItems(Optional.of(written))) {
                 for (var entry : Task.asMapping(part, "module_defaults").entries()) {
+                    if (entry.name().startsWith("group/")) {
+                        throw Refusals.unsupported(
+                                        "a group of modules in module_defaults", "list the defaults under each module")
+                                .at(entry.key().position());
+                    }
                     var name = entry.name().replaceFirst(".*\\.", "");
                     if (name.equals(module)) {
                         found = entry.value() instanceof Scalar text && text.isTemplate()

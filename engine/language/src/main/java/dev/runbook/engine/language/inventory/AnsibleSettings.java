@@ -30,6 +30,7 @@ public final class AnsibleSettings {
     public static final String BECOME = "ANSIBLE_BECOME";
 
     private static final String VAULT_PASSWORD_SETTING = "defaults.vault_password_file";
+    private static final String GROUP_NAMES_SETTING = "defaults.force_valid_group_names";
     private static final List<String> IGNORE_EXTENSIONS_SETTINGS =
             List.of("inventory.ignore_extensions", "defaults.inventory_ignore_extensions");
 
@@ -72,7 +73,8 @@ public final class AnsibleSettings {
             Map.entry("defaults.hash_behaviour", "ANSIBLE_HASH_BEHAVIOUR"),
             Map.entry("defaults.private_role_vars", "ANSIBLE_PRIVATE_ROLE_VARS"),
             Map.entry("defaults.precedence", "ANSIBLE_PRECEDENCE"),
-            Map.entry("defaults.playbook_vars_root", "ANSIBLE_PLAYBOOK_VARS_ROOT"),
+            Map.entry("defaults.error_on_missing_handler", "ANSIBLE_ERROR_ON_MISSING_HANDLER"),
+            Map.entry(GROUP_NAMES_SETTING, "ANSIBLE_TRANSFORM_INVALID_GROUP_CHARS"),
             Map.entry("defaults.executable", "ANSIBLE_EXECUTABLE"),
             Map.entry("defaults.vars_plugins_enabled", "ANSIBLE_VARS_ENABLED"),
             Map.entry("tags.run", "ANSIBLE_RUN_TAGS"),
@@ -119,6 +121,12 @@ public final class AnsibleSettings {
         return Optional.ofNullable(found.get(VAULT_PASSWORD_SETTING))
                 .map(value -> environment.resolvePath(value.text()))
                 .filter(Files::exists);
+    }
+
+    /** Returns whether the characters of a group name that no variable name may have become underscores. */
+    boolean replacesCharactersOfGroups() {
+        var value = found.get(GROUP_NAMES_SETTING);
+        return value != null && value.text().matches("always|silently");
     }
 
     Optional<List<String>> findIgnoredExtensions() {

@@ -199,7 +199,7 @@ final class IniInventoryParser {
         var position = text.position(number, column, name.group(1).length());
         children.putIfAbsent(name.group(1), position);
         draft.getOrCreateGroup(name.group(1));
-        draft.getOrCreateGroup(group).children.putIfAbsent(name.group(1), position);
+        draft.getOrCreateGroup(group).children.putIfAbsent(draft.toGroupName(name.group(1)), position);
     }
 
     private void readVariableLine(int number, int column, String line) {

@@ -121,8 +121,10 @@ public final class InventoryLoader {
 
     /** Loads and merges inventory files, directories and host lists. Later inventories override earlier ones. */
     public Inventory load(List<Path> paths) {
-        var draft = new UnresolvedInventory(InventoryExportHint.buildHint(paths, environment.workingDirectory()));
         var settings = new AnsibleSettings(environment, problems);
+        var draft = new UnresolvedInventory(
+                InventoryExportHint.buildHint(paths, environment.workingDirectory()),
+                settings.replacesCharactersOfGroups());
         var opaque = new InventoryDecryptor(sops, environment.vault(), settings.findVaultPasswordFile(), problems);
         List<AnsibleVarsFileLoader> varsFiles = new ArrayList<>();
         List<Path> directories = new ArrayList<>();

@@ -35,6 +35,9 @@ final class PythonLiteralParser {
             + "|\\d(?:_?\\d)*+e[+-]?\\d(?:_?\\d)*+)"
             + "|(?<int>0(?:_?0)*+|[1-9](?:_?\\d)*+)");
 
+    /** An ellipsis or an imaginary integer, which Ansible turns back into a string. */
+    private static final Pattern KEPT_AS_TEXT = Pattern.compile("\\.{3}|(?:0|[1-9]\\d{0,14})j");
+
     interface ValueFactory {
         Scalar scalar(String text, ScalarKind kind);
     }
@@ -94,11 +97,22 @@ final class PythonLiteralParser {
             case '[' -> createSequence(parseItems(']', depth));
             case '(' -> parseParentheses(depth);
             case '{' -> parseDictOrSet(depth);
+            case 's' -> parseEmptySet();
             default ->
                 STRING_START.matcher(text).region(offset, text.length()).lookingAt()
                         ? parseQuotedString()
                         : parseAtom();
         };
+    }
+
+    private Sequence parseEmptySet() throws InvalidLiteralException {
+        for (var character : "set()".toCharArray()) {
+            if (readCharacter() != character) {
+                throw new InvalidLiteralException();
+            }
+        }
+        skipWhitespace();
+        return createSequence(List.of());
     }
 
     private Sequence createSequence(List<YamlValue> items) {
@@ -225,6 +239,12 @@ final class PythonLiteralParser {
     }
 
     private Scalar parseAtom() throws InvalidLiteralException {
+        var kept = KEPT_AS_TEXT.matcher(text).region(offset, text.length());
+        if (kept.lookingAt()) {
+            offset = kept.end();
+            skipWhitespace();
+            return createString(kept.group(), factory);
+        }
         for (var word : List.of("True", "False", "None")) {
             if (text.startsWith(word, offset) && !isWordCharacterAt(offset + word.length())) {
                 offset += word.length();

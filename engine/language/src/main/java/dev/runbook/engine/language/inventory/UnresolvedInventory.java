@@ -46,17 +46,23 @@ final class UnresolvedInventory {
 
     final String exportHint;
 
+    private final boolean replacesCharacters;
     private int mentions;
     private boolean isTooLarge;
 
-    UnresolvedInventory(String exportHint) {
+    UnresolvedInventory(String exportHint, boolean replacesCharacters) {
         this.exportHint = exportHint;
+        this.replacesCharacters = replacesCharacters;
         getOrCreateGroup(InventoryGroup.ALL).defined = true;
         getOrCreateGroup(InventoryGroup.UNGROUPED).defined = true;
     }
 
     UnresolvedGroup getOrCreateGroup(String name) {
-        return groups.computeIfAbsent(name, ignored -> new UnresolvedGroup());
+        return groups.computeIfAbsent(toGroupName(name), ignored -> new UnresolvedGroup());
+    }
+
+    String toGroupName(String written) {
+        return replacesCharacters ? written.replaceAll("(?U)^\\d|\\W", "_") : written;
     }
 
     /** Adds the hosts of an entry such as {@code cp[1:3]:2222}. {@code errors} receives a summary and a hint. */
@@ -100,7 +106,7 @@ final class UnresolvedInventory {
 
     /** Returns a copy with further members. */
     UnresolvedInventory withMembers(List<GroupMembership> memberships) {
-        var copy = new UnresolvedInventory(exportHint);
+        var copy = new UnresolvedInventory(exportHint, replacesCharacters);
         copy.hosts.putAll(hosts);
         copy.sources.putAll(sources);
         groups.forEach((name, group) -> {
@@ -114,7 +120,8 @@ final class UnresolvedInventory {
             for (var group : member.groups()) {
                 copy.defineGroup(group).hosts.add(member.host());
                 member.parents()
-                        .forEach(parent -> copy.defineGroup(parent).children.put(group, member.position()));
+                        .forEach(
+                                parent -> copy.defineGroup(parent).children.put(toGroupName(group), member.position()));
             }
         }
         return copy;

@@ -61,7 +61,8 @@ record YamlInventoryParser(UnresolvedInventory draft, Consumer<Problem> problems
     private void readChildren(UnresolvedInventory.UnresolvedGroup group, MappingEntry part) {
         readMapping(part).ifPresent(children -> {
             for (var child : children.entries()) {
-                group.children.putIfAbsent(child.name(), child.key().position());
+                group.children.putIfAbsent(
+                        draft.toGroupName(child.name()), child.key().position());
                 readGroup(child);
             }
         });

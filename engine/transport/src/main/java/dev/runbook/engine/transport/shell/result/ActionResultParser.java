@@ -77,7 +77,7 @@ public final class ActionResultParser {
         if (outcome.findMarker("status-lost").isPresent()) {
             return Optional.of(OperationFailure.Kind.EXIT_STATUS_LOST);
         }
-        return Optional.empty();
+        return outcome.findMarker("timed-out").map(_ -> OperationFailure.Kind.TIMED_OUT);
     }
 
     /** Returns the result for an action that could not be sent to the host. */

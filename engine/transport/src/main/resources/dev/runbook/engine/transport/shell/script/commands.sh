@@ -3,7 +3,7 @@
 # Globals: rb_code rb_ending rb_log rb_previous_status rb_resets_signals rb_seconds rb_working_directory
 
 # Fails, and tells the controller why the command has no exit status. The reason decides whether a rollback can begin.
-rb_fail_as() { # not-started|status-lost message
+rb_fail_as() { # not-started|status-lost|timed-out message
     rb_print_mark "$1"
     rb_fail "$2"
 }

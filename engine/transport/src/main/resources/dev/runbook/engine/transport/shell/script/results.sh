@@ -262,7 +262,7 @@ rb_report_result() {
     fi
     if rb_is_cancelled; then rb_fail "cancelled while $program was running"; fi
     case $rb_ending in
-        timeout) rb_fail "$program timed out after $rb_seconds s" ;;
+        timeout) rb_fail_as timed-out "$program timed out after $rb_seconds s" ;;
         unstarted)
             # An empty log proves nothing, because the disk may have become full.
             [ -n "$rb_log_message" ] || rb_fail "$program could not be executed: timeout or /bin/sh is missing"
