@@ -11,13 +11,15 @@ import tools.jackson.databind.json.JsonMapper;
 /** Runs one command for each line of JSON on standard input, and prints its exit status. One JVM serves all commands. */
 public final class Server {
     public record Request(
-            String directory, List<String> arguments, Map<String, String> environment, String log, boolean probes) {}
+            String directory, List<String> arguments, Map<String, String> environment, String log, boolean probes,
+            List<String> unreachable) {}
 
     public static void main(String[] arguments) throws Exception {
         var replies = System.out;
         for (String line; (line = IO.readln()) != null; ) {
             var request = JsonMapper.shared().readValue(line, Request.class);
             System.setProperty("probes", String.valueOf(request.probes()));
+            System.setProperty("unreachable", String.join(",", request.unreachable()));
             try (var log = new PrintStream(request.log(), StandardCharsets.UTF_8)) {
                 System.setErr(log);
                 replies.println(Main.execute(

@@ -1,6 +1,7 @@
 """Runs runbook and Ansible inside the container."""
 import json
 import os
+import re
 import select
 import subprocess
 from pathlib import Path
@@ -8,6 +9,8 @@ from pathlib import Path
 HERE = Path(__file__).parent
 TIMEOUT_SECONDS = 600
 ENVIRONMENT = os.environ | {"LC_ALL": "C.UTF-8", "OUTPUT_DIR": "/work/output", "XDG_STATE_HOME": "/state"}
+
+NOT_FOR_HOSTS = r"ANSIBLE_\w+|(OLD)?PWD|SHLVL|_|PATH|REQUESTS|REPLIES"
 
 servers = {}
 
@@ -24,17 +27,21 @@ def request(key, command, **fields):
     return int(server.stdout.readline())
 
 
-def run_runbook(arguments, log, directory="/work", environment=ENVIRONMENT, probes=False):
+def run_runbook(arguments, log, directory="/work", environment=ENVIRONMENT, probes=False, unreachable=()):
     # A stopped run would pass its handlers to the next one.
     subprocess.call("rm -rf /state/* /var/lib/runbook/*", shell=True)
     built = HERE.parent.parent / "src/target"
     command = ["/jdk/bin/java", f"@{built}/java.options", "-XX:TieredStopAtLevel=1", "-cp", f"/output/classes:{built}/runbook.jar", "Server"]
-    return request("runbook", command, directory=directory, arguments=["apply", "-y", *arguments], environment=environment, log=log, probes=probes)
+    # The hosts inherit the environment of the JVM, so a variable that a script adds for them needs another JVM.
+    added = sorted(item for item in environment.items() - ENVIRONMENT.items() if not re.fullmatch(NOT_FOR_HOSTS, item[0]))
+    return request(str(added), command, directory=directory, arguments=["apply", "-y", *arguments], environment=environment,
+                   log=log, probes=probes, unreachable=unreachable)
 
 
 def run_ansible(arguments, log, directory="/work", environment=ENVIRONMENT):
     """Runs the Ansible that the targets belong to."""
     environment = environment | {
+        "LC_ALL": "C.UTF-8",
         "PYTHONPATH": "/source/lib",
         "PYTHONPYCACHEPREFIX": "/output/python",
         "ANSIBLE_CALLBACK_PLUGINS": f"{HERE}/callback",

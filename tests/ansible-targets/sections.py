@@ -1,6 +1,7 @@
 """Runs the targets that are shell scripts. Each call of ansible-playbook in such a script is a section."""
 import collections
 import hashlib
+import itertools
 import os
 import re
 import shlex
@@ -10,7 +11,7 @@ from pathlib import Path
 
 import programs
 
-VERDICTS = ["passed", "refused", "wrong", "on-purpose", "lacking", "unjudged"]
+VERDICTS = ["passed", "refused", "wrong", "on-purpose", "lacking", "nested"]
 
 # The script gets this program in place of ansible-playbook. It passes its call to run().
 CLIENT = r"""#!/bin/bash
@@ -34,10 +35,10 @@ INVERTED = {"inventory", "roles_arg_spec"}
 REFUSAL = r"^.*error\[(ansible-construct|jinja-unsupported|unknown-function)\].*"
 
 # The errors that are true, but with which runbook refuses a playbook that Ansible can run.
-STRICTER = r"error\[(wrong-type|file-missing|unknown-handler|inventory-plugin)\]"
+STRICTER = r"error\[(wrong-type|file-missing|inventory-plugin|host-pattern|invalid-extra-vars|secret-use|unreachable)\]|cannot run on localhost"
 
-# Ansible has failed for lack of an SSH server, a library or its own commands.
-UNJUDGED = r"UNREACHABLE!|must be installed|requires the cryptography|(?m:^fatal: .*ansible-playbook)"
+# The playbook starts one of Ansible's own commands, so it would say nothing about runbook.
+NESTED = r'^fatal: .*"cmd": \[?"(\w+=\S+ )*ansible\b'
 
 
 def needs_plugin(cause, target):
@@ -57,6 +58,15 @@ def translate(arguments, environment):
     return shlex.split(kept.replace("--force-handlers", "")) + ([] if "-i" in arguments else ["-i", "/work/integration/inventory"])
 
 
+def join_playbooks(arguments, directory):
+    """Replaces several playbooks at the start of the arguments with one that imports them."""
+    playbooks = list(itertools.takewhile(lambda word: word.endswith(".yml"), arguments))
+    if len(playbooks) < 2:
+        return arguments
+    Path(directory, "joined.yml").write_text("".join(f"- import_playbook: {name}\n" for name in playbooks))
+    return ["joined.yml", *arguments[len(playbooks):]]
+
+
 def summarize(log):
     """Returns the recap and the first line of each message of a run, by host."""
     recap = {host: row.split() for host, row in re.findall(r"^ *(\S+) +: (ok=.*)", log, re.M)}
@@ -67,30 +77,39 @@ def summarize(log):
     return {host: (row, messages[host]) for host, row in recap.items() if re.search("=[1-9]", " ".join(row))}
 
 
+def read_ansible(arguments, log, directory, environment):
+    """Returns the output of Ansible, which runs only once for each section and output directory."""
+    record = log.with_suffix(".ansible")
+    if not record.exists():
+        status = programs.run_ansible(arguments, record, directory, environment)
+        record.write_text(f"{record.read_text()}\nstatus {status}")
+    return record.read_text()
+
+
 def judge(target, directory, is_read, arguments, environment, log):
     status = programs.run_runbook(arguments, log, directory, environment)
     ours = log.read_text()
-    if "internal error" in ours:
-        return "wrong", "internal error"
-    has_started = re.search(r"^Run \S+: ", ours, re.M)
-    refusals = [match[0] for match in re.finditer(REFUSAL, ours, re.M)]
-    if refusals and not has_started:
-        return "lacking" if any(needs_plugin(cause, target) for cause in refusals) else "refused", refusals[0]
     if status == 0 and not is_read and target not in INVERTED:
         # The playbook checks its own results, and the script looks only at the exit status.
         return "passed", ""
-    record = log.with_suffix(".ansible")
-    if not record.exists():
-        ansible_status = programs.run_ansible(arguments, record, directory, environment)
-        record.write_text(f"{record.read_text()}\nstatus {ansible_status}")
-    theirs = record.read_text()
-    error = next(iter(re.findall(r"^.*(?:error\[|runbook: |failed: ).*", ours, re.M)), f"status {status}")
-    if re.search(UNJUDGED, theirs):
-        return "unjudged", error
+    refusals = [match[0] for match in re.finditer(REFUSAL, ours, re.M)]
+    lacking = [cause for cause in refusals if needs_plugin(cause, target)]
+    if lacking and "\nRun " not in ours:
+        return "lacking", lacking[0]
+    theirs = read_ansible(arguments, log, directory, environment)
+    if unreachable := re.findall(r"^fatal: \[([^] ]+)]: UNREACHABLE!", theirs, re.M):
+        status = programs.run_runbook(arguments, log, directory, environment, unreachable=unreachable)
+        ours = log.read_text()
+    if "internal error" in ours:
+        return "wrong", "internal error"
+    error = next(iter(refusals + re.findall(r"^.*(?:error\[|runbook: |^failed: ).*", ours, re.M)), f"status {status}")
+    if status != 0 and re.search(NESTED, theirs, re.M):
+        return "nested", error
     if not theirs.endswith("status 0"):
         return ("on-purpose", error) if status != 0 else ("wrong", "only Ansible fails")
     if status != 0:
-        return "refused" if re.search(STRICTER, error) and not has_started else "wrong", error
+        has_changed = re.search(r"^ +\S+ +: ok=\d+ changed=[1-9]|^Stopped", ours, re.M)
+        return "refused" if re.search(f"{REFUSAL}|{STRICTER}", error) and not has_changed else "wrong", error
     if summarize(ours) != summarize(theirs):
         return "wrong", f"runbook: {summarize(ours)} Ansible: {summarize(theirs)}"
     return "passed", ""
@@ -122,7 +141,7 @@ def run(target, selection):
             seen.add(command)
             log = Path(f"/output/sections/{target}-{hashlib.sha256(command.encode()).hexdigest()[:6]}.log")
             log.parent.mkdir(exist_ok=True)
-            verdict, cause = judge(target, directory, is_read, arguments, environment, log)
+            verdict, cause = judge(target, directory, is_read, join_playbooks(arguments, directory), environment, log)
             log.with_suffix(".verdict").write_text(f"{verdict} {log.stem} {command}: {cause}\n")
         os.write(replies, b"\n")
     script.wait()
@@ -132,4 +151,6 @@ def score(output):
     lines = sorted(file.read_text() for file in Path(output).glob("sections/*.verdict"))
     Path(output, "sections.txt").write_text("".join(lines))
     counts = collections.Counter(line.split()[0] for line in lines)
+    counted = max(1, counts["passed"] + counts["refused"] + counts["wrong"])
+    print(f"{counts['passed']} of {counted} counted sections pass ({counts['passed'] / counted:.1%}).")
     print(f"{len(lines)} sections:", ", ".join(f"{counts[verdict]} {verdict}" for verdict in VERDICTS) + f". See {output}/sections.txt")

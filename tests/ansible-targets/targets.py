@@ -4,6 +4,7 @@ import json
 import os
 import re
 import shutil
+import subprocess
 import sys
 from pathlib import Path
 
@@ -15,7 +16,8 @@ import sections
 SOURCE = "/source/test/integration/targets"
 
 # A refusal rejects a whole playbook. With the first two additions it only skips its task, and every task reports its
-# outcome. The third makes every host a shell in the container with a journal of its own, as if it were another machine.
+# outcome. The third makes every host a shell in the container with a journal of its own, as if it were another machine,
+# unless Ansible could not reach the host.
 PROBES = {
     "interpreter/model/ProblemLog": ("void report(Problem problem) {", """
         if (problem.isError() && Boolean.getBoolean("probes")) {
@@ -29,7 +31,7 @@ PROBES = {
             System.err.println("\\nTRACE " + status + " " + task.describe() + " " + message.replace('\\n', ' '));
         }"""),
     "controller/hosts/DefaultHostConnector": ("for (var host : hosts) {", """
-        if (!host.isImplicitLocalhost()) {
+        if (!host.isImplicitLocalhost() && !List.of(System.getProperty("unreachable").split(",")).contains(host.name())) {
             var own = new NodeFactory(ssh, pool, withRunDirectory("/var/lib/runbook/" + Math.abs(host.name().hashCode())).shell());
             nodes.put(host.name(), own.createNode(host.name(), new HostConnectionConfig.LocalConnection(
                 new HostConnectionConfig.PrivilegeEscalation.NoPrivilegeEscalation())));
@@ -133,6 +135,9 @@ def prepare(target, keeps):
         dependencies.unlink()
     playbook, *inventory = [directory / name for name in PLAYBOOKS.get(target, ["/work/site.yml"])]
     Path("/work/site.yml").write_text(f"- {{hosts: testhost, roles: [{target}]}}")
+    if not os.path.exists("/home/ansibletest0"):
+        # Other targets create and remove this user.
+        subprocess.check_call(["useradd", "-m", "ansibletest0"])
     Path("/work/hosts.yml").write_text(INVENTORY % os.stat("/home/ansibletest0").st_gid)
     index = {}
     for file in [playbook, *directory.glob("tasks/*.yml"), *directory.glob("roles/*/tasks/*.yml")]:
