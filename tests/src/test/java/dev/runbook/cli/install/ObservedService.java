@@ -198,7 +198,7 @@ final class ObservedService {
         runAsOperator(listFixes().getFirst());
     }
 
-    /** Expects the verdict "protected" after a fix, and adds its proof to the reaction. */
+    /** Waits for the verdict "protected" after a fix, and checks that verdict with a restore. */
     Reaction expectRecovery(Reaction reported) {
         var status = awaitProtection(Instant.now().plus(DEADLINE));
         return new Reaction("reported and fixed", reported.delay(), reported.message() + " " + prove(status));

@@ -40,7 +40,7 @@ final class ProtectedSite implements AutoCloseable {
     private final ReentrantLock drillLock = new ReentrantLock(true);
     private final ReentrantLock restoreLock = new ReentrantLock(true);
 
-    /** The cluster must have four hosts, and the target of the restores one. */
+    /** The protected cluster must have four hosts. The cluster for the restores must have one host. */
     ProtectedSite(TestCluster fleet, TestCluster restoreTarget, ProtectingMachine machine) throws IOException {
         this.fleet = fleet;
         this.restoreTarget = restoreTarget;

@@ -250,7 +250,7 @@ class ProtectionFaultsTest {
         return service.expectRepair(service::hasNewBackup);
     }
 
-    /** The next verification is due because the results of the earlier checks become 45 minutes older. */
+    /** Makes the next verification due by moving the recorded check results 45 minutes back. */
     private Reaction damageBackup(ObservedService service) {
         service.injectScript("cd " + service.directory() + "; file=$(ls ./*.db.zst.age)\n" + DAMAGE_FILE + """
                 sed -i -E "s/(\\"at\\" *: *\\")[^\\"]*/\\1$(date -u -d '-45 min' +%FT%TZ)/" ./*.check-*.json

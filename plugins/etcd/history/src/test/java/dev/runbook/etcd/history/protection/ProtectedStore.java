@@ -55,7 +55,7 @@ final class ProtectedStore {
         return ProtectionStatus.read(open(), cache, SETTINGS).verdict();
     }
 
-    /** Judges as the service does, with the findings that the service knows. */
+    /** Computes the verdict as the service does, including the findings of the service. */
     ProtectionVerdict record(Map<ServiceFindings.Kind, Boolean> findings) throws IOException {
         return ProtectionStatus.recordAndRead(open(), cache, SETTINGS, _ -> findings, failure -> {
                     throw new UncheckedIOException(failure);
