@@ -120,7 +120,7 @@ final class SftpConnection implements AutoCloseable {
                         operation + ": permission denied",
                         "check the owner and permissions of the directory on the SFTP host");
             case SFTPException error
-            when error.getStatusCode() != null ->
+            when error.getStatusCode() != StatusCode.UNKNOWN ->
                 new BackupStoreException(
                         FailureKind.OTHER,
                         operation + ": " + cause.getMessage(),
