@@ -8,6 +8,7 @@ import dev.runbook.etcd.backup.store.BackupStoreException.FailureKind;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import net.schmizz.sshj.SSHClient;
@@ -20,6 +21,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The connection of an SFTP store. The connection is opened on first use and reopened after it is lost. */
 final class SftpConnection implements AutoCloseable {
+    /** sshj reports a failure without a response as UNKNOWN. A proxy may send the other codes. */
+    private static final Set<StatusCode> NO_ANSWER =
+            Set.of(StatusCode.UNKNOWN, StatusCode.NO_CONNECTION, StatusCode.CONNECITON_LOST);
+
     private final SftpLocation location;
     private final SftpDialer dialer;
     private final Duration stallLimit;
@@ -36,7 +41,11 @@ final class SftpConnection implements AutoCloseable {
     SFTPEngine getOrOpenEngine() throws BackupStoreException {
         lock.lock();
         try {
-            if (engine != null && client != null && client.isConnected()) {
+            // The SSH connection outlasts an SFTP server that has exited.
+            if (engine != null
+                    && client != null
+                    && client.isConnected()
+                    && engine.getSubsystem().isOpen()) {
                 return engine;
             }
             close();
@@ -120,7 +129,7 @@ final class SftpConnection implements AutoCloseable {
                         operation + ": permission denied",
                         "check the owner and permissions of the directory on the SFTP host");
             case SFTPException error
-            when error.getStatusCode() != StatusCode.UNKNOWN ->
+            when !NO_ANSWER.contains(error.getStatusCode()) ->
                 new BackupStoreException(
                         FailureKind.OTHER,
                         operation + ": " + cause.getMessage(),

@@ -124,6 +124,26 @@ class SftpStoreTest extends StoreContractTest {
         }
     }
 
+    @Test
+    void reconnectsAfterOnlySftpServerHasExited() throws Exception {
+        var pid = disk.resolve("pid");
+        var script =
+                Files.writeString(disk.resolve("server"), "echo $$ >" + pid + "; exec /usr/lib/openssh/sftp-server");
+        sshd.configure("Subsystem sftp /bin/sh " + script);
+        try (var store = open()) {
+            write(store, "one", "1");
+            ProcessHandle.of(Long.parseLong(Files.readString(pid).strip()))
+                    .orElseThrow()
+                    .destroyForcibly();
+            // A request that crosses the end of the channel waits for its timeout.
+            var _ = canList(store);
+
+            dev.runbook.engine.transport.shell.TestWaits.waitUntil(() -> canList(store));
+        } finally {
+            sshd.configure("Subsystem sftp internal-sftp");
+        }
+    }
+
     private static BackupStoreException.FailureKind findReadFailure(BackupStore store) {
         return catchThrowableOfType(BackupStoreException.class, () -> {
                     try (var content = store.read("piece")) {
