@@ -227,7 +227,7 @@ final class ObservedService {
                 () -> site.findLastHeartbeat(name).isAfter(time) ? "" : "none has arrived");
     }
 
-    /** Reads the status for the last time at the deadline. */
+    /** Polls until the status is as expected. Shortens the last pause, so that the last attempt starts at the deadline. */
     private Status awaitStatus(String description, Instant deadline, Predicate<Status> isExpected) {
         while (true) {
             var status = readStatus();
