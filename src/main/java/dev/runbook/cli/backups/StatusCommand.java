@@ -25,7 +25,6 @@ import dev.runbook.etcd.history.protection.ProtectionVerdict;
 import dev.runbook.etcd.history.protection.VerdictFormatter;
 import dev.runbook.etcd.history.select.ClusterBackups;
 import dev.runbook.etcd.history.select.LatestBackups;
-import dev.runbook.etcd.history.select.RecoverableWindow;
 import dev.runbook.etcd.history.store.HiddenBackups;
 import dev.runbook.etcd.history.store.StoreSource;
 import java.io.IOException;
@@ -190,7 +189,7 @@ final class StatusCommand extends AbstractBackupReadingCommand {
                 verdict.risk().map(risk -> EnumNames.toKebabCase(risk.cause())),
                 verdict.risk().map(ProtectionVerdict.Risk::description),
                 text.findFix(),
-                verdict.store().period().map(RecoverableWindow::start),
+                verdict.store().findVerifiedStart(),
                 verdict.store().findNewestPoint(),
                 verdict.store()
                         .findLastDrill()

@@ -69,6 +69,7 @@ final class ProtectionService implements ShippingLoop.Round, AutoCloseable {
     private volatile Instant lastReadyTime = Instant.EPOCH;
     private volatile boolean isShipping;
     private volatile boolean hasCheckedLogins;
+    private volatile boolean isStoreOfOtherKeys;
     private String lastVerdict = "";
 
     ProtectionService(Terminal terminal, BackupStoreConnector stores, List<Path> inventories) throws IOException {
@@ -147,6 +148,11 @@ final class ProtectionService implements ShippingLoop.Round, AutoCloseable {
     private Optional<String> ship(LogShipper shipper) {
         String failure;
         try {
+            if (isStoreOfOtherKeys) {
+                throw new BackupException(
+                        "the backups in the store are encrypted to other keys, or signed with another key",
+                        "use their keys, or choose another directory. To change the keys, first take a backup with the new ones");
+            }
             return shipper.runRound() ? Optional.empty() : Optional.of(shipper.lastFailure());
         } catch (DataLossException e) {
             failure =
@@ -188,16 +194,13 @@ final class ProtectionService implements ShippingLoop.Round, AutoCloseable {
         }
     }
 
-    private boolean isResponsibleFor(StoreSummary summary) {
-        return isShipping || !summary.mayBelongToOtherService(now());
-    }
-
     /** Omits a finding whose state this process does not know yet, because a restart cures nothing. */
-    private Map<Kind, Boolean> listFindings(StoreSummary summary, LogShipper shipper, InventoryCluster cluster) {
+    private Map<Kind, Boolean> listFindings(ProtectionStatus status, LogShipper shipper, InventoryCluster cluster) {
         var states = new EnumMap<Kind, Boolean>(Kind.class);
-        if (!isResponsibleFor(summary)) {
+        if (!status.allowsDuties(isShipping, now())) {
             return states;
         }
+        var summary = status.verdict().store();
         boolean isRefused = workers.hasFailed(Task.LOGIN);
         if (isRefused || hasCheckedLogins) {
             states.put(Kind.LOGIN, isRefused);
@@ -235,9 +238,10 @@ final class ProtectionService implements ShippingLoop.Round, AutoCloseable {
                     source,
                     metadata,
                     settings,
-                    summary -> listFindings(summary, shipper, cluster),
+                    found -> listFindings(found, shipper, cluster),
                     e -> failure.set(Optional.of(String.valueOf(e.getMessage()))));
         }
+        isStoreOfOtherKeys = status.belongsToOtherKeys();
         var _ = workers.record(Task.RECORDING, failure.get());
         var verdict = new VerdictFormatter(status.verdict(), store).describe();
         if (!verdict.equals(lastVerdict)) {
@@ -258,7 +262,7 @@ final class ProtectionService implements ShippingLoop.Round, AutoCloseable {
                     Task.HEARTBEAT,
                     () -> Heartbeat.send(heartbeat.get(), terminal.environment().variables()));
         }
-        if (isResponsibleFor(status.verdict().store())) {
+        if (status.allowsDuties(isShipping, now())) {
             startDueWork(status.verdict().store(), shipper, cluster);
         }
     }

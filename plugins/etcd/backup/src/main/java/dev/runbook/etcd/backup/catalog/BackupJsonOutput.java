@@ -133,7 +133,8 @@ public sealed interface BackupJsonOutput extends JsonOutputRecord.PluginJsonOutp
             @Doc("That reason as text.") Optional<String> reason,
             @Doc("What to do about that reason.") Optional<String> fix,
 
-            @Doc("The start of the newest period without a gap in the shipped log.")
+            @Doc(
+                    "The time of the newest usable backup, if the shipped log continues that backup. `backups list` has the earlier periods.")
             Optional<Instant> recoverableFrom,
 
             @Doc("The time before which the store has every acknowledged write.")

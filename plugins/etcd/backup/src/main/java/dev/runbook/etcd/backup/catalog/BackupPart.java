@@ -22,8 +22,12 @@ public record BackupPart(String name, Optional<StoredObject> data, ManifestState
         /** The backup part's manifest exists, but is corrupt or unsupported by this version of runbook. */
         record UnreadableManifest(String reason) implements ManifestState {}
 
-        /** Allowed signers are configured, and the backup part's manifest is not authentic. */
-        record UntrustedManifest(String reason) implements ManifestState {}
+        /**
+         * Allowed signers are configured, and the backup part's manifest is not authentic.
+         *
+         * @param hasOtherSigner whether the signature is intact, but its key is not allowed
+         */
+        record UntrustedManifest(String reason, boolean hasOtherSigner) implements ManifestState {}
     }
 
     /**
@@ -58,7 +62,7 @@ public record BackupPart(String name, Optional<StoredObject> data, ManifestState
     /** Returns the reason why this backup part cannot be used, or empty if it is complete. */
     public Optional<String> findProblem() {
         return switch (manifest) {
-            case ManifestState.UntrustedManifest(var reason) -> Optional.of(reason);
+            case ManifestState.UntrustedManifest untrusted -> Optional.of(untrusted.reason());
             case ManifestState.MissingManifest()
             when data.isEmpty() ->
                 Optional.of(

@@ -86,12 +86,22 @@ public enum Duty {
         if (!newest.orElseThrow().isUsable()) {
             return Optional.of(new BackupNeed(BackupNeed.Kind.REPAIR, "the newest backup cannot be used"));
         }
-        if (!hasAllRecipients(newest.get(), settings)) {
+        boolean precedesStart = newest.get().name().taken().isBefore(started.truncatedTo(ChronoUnit.SECONDS));
+        // Two services would otherwise keep replacing each other's backups. A running service verifies its backup.
+        boolean hasOtherService = !precedesStart
+                && store.hasBaseOfOtherService(settings)
+                && !ProtectionVerdict.isOlder(
+                        newest.flatMap(Backup::findLastVerification)
+                                .map(BackupCheckResult::at)
+                                .or(() -> newest.map(backup -> backup.name().taken())),
+                        ProtectionVerdict.MAX_CHECK_AGE,
+                        now);
+        if (!hasAllRecipients(newest.get(), settings) && !hasOtherService) {
             return Optional.of(new BackupNeed(
                     BackupNeed.Kind.NEW_SETTINGS_OR_MEMBERS, "the newest backup is encrypted to other keys"));
         }
         // A manifest does not list an empty directory, so a later backup may still seem to lack that path.
-        if (newest.get().name().taken().isBefore(started.truncatedTo(ChronoUnit.SECONDS))
+        if (precedesStart
                 && newest.get().listHostFiles().stream()
                         .anyMatch(files ->
                                 !settings.list(Setting.INCLUDE).stream().allMatch(files::hasPath))) {

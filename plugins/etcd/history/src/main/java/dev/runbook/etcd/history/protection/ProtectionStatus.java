@@ -2,10 +2,14 @@ package dev.runbook.etcd.history.protection;
 
 import dev.runbook.engine.formats.text.EnumNames;
 import dev.runbook.etcd.backup.BackupName;
+import dev.runbook.etcd.backup.catalog.Backup;
 import dev.runbook.etcd.backup.catalog.BackupException;
+import dev.runbook.etcd.backup.catalog.BackupPart;
+import dev.runbook.etcd.backup.catalog.BackupPart.ManifestState;
 import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.history.metrics.BackupMetrics;
 import dev.runbook.etcd.history.select.ClusterBackups;
+import dev.runbook.etcd.history.select.LogPiece;
 import dev.runbook.etcd.history.select.RecoverablePoints;
 import dev.runbook.etcd.history.select.ServiceFindings;
 import dev.runbook.etcd.history.store.BackupAccess;
@@ -13,6 +17,7 @@ import dev.runbook.etcd.history.store.MetadataCache;
 import dev.runbook.etcd.history.store.StoreSource;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -62,7 +67,7 @@ public record ProtectionStatus(RecoverablePoints points, ProtectionVerdict verdi
             StoreSource source,
             MetadataCache cache,
             ProtectionSettings settings,
-            Function<StoreSummary, Map<ServiceFindings.Kind, Boolean>> states,
+            Function<ProtectionStatus, Map<ServiceFindings.Kind, Boolean>> states,
             Consumer<IOException> onFailure)
             throws IOException {
         var log = source.readLog(readCluster(source, cache));
@@ -70,7 +75,7 @@ public record ProtectionStatus(RecoverablePoints points, ProtectionVerdict verdi
         var checked = log.points();
         try {
             log.markDamagedPieces(source.store());
-            for (var state : states.apply(found.verdict.store()).entrySet()) {
+            for (var state : states.apply(found).entrySet()) {
                 // Without a backup, no reading lists the directory of the log.
                 if (!checked.cluster().backups().isEmpty()
                         && checked.findings().isOpen(state.getKey()) != state.getValue()) {
@@ -107,6 +112,44 @@ public record ProtectionStatus(RecoverablePoints points, ProtectionVerdict verdi
         return clusters.isEmpty()
                 ? ClusterBackups.of(BackupName.parseClusterName(store.url()), List.of())
                 : clusters.getFirst();
+    }
+
+    /** Returns whether the service with these settings may take backups, prune and record findings. */
+    public boolean allowsDuties(boolean isShipping, Instant now) {
+        // The period does not show the log that continues a backup with another signer.
+        boolean hasOtherShipper = hasNewestBackupOfOtherKeys()
+                && !ProtectionVerdict.isOlder(
+                        points.findLastPiece().map(LogPiece::time), StoreSummary.MAX_SHIPPING_PAUSE, now);
+        return !belongsToOtherKeys()
+                && (isShipping || !(hasOtherShipper || verdict.store().mayBelongToOtherService(now)));
+    }
+
+    /**
+     * Returns whether the newest backup has other keys, and no backup has those of the settings. A new backup would become
+     * {@code latest}, which the recovery file of the store could then not restore.
+     */
+    public boolean belongsToOtherKeys() {
+        return hasNewestBackupOfOtherKeys()
+                && points.cluster().backups().stream()
+                        .allMatch(backup -> Collections.disjoint(
+                                StoreSummary.listRecipients(backup),
+                                verdict.settings().list(Setting.ENCRYPT_TO)));
+    }
+
+    private boolean hasNewestBackupOfOtherKeys() {
+        return switch (verdict.store()
+                .newest()
+                .flatMap(Backup::snapshot)
+                .map(BackupPart::manifest)
+                .orElse(null)) {
+            case ManifestState.UntrustedManifest untrusted -> untrusted.hasOtherSigner();
+            case ManifestState.ParsedManifest(var manifest) ->
+                !manifest.stored().recipients().isEmpty()
+                        && Collections.disjoint(
+                                manifest.stored().recipients(),
+                                verdict.settings().list(Setting.ENCRYPT_TO));
+            case null, default -> false;
+        };
     }
 
     /** Renders the file for the textfile collector of Prometheus. */

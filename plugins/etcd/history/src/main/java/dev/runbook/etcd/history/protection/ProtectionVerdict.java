@@ -19,7 +19,7 @@ public record ProtectionVerdict(StoreSummary store, ProtectionSettings settings,
     /** The problem code that accepts a drill whose API server could not read some objects. */
     static final String UNREADABLE_OBJECTS = "trial-found-errors";
 
-    private static final Duration MAX_CHECK_AGE = Duration.ofHours(1);
+    static final Duration MAX_CHECK_AGE = Duration.ofHours(1);
 
     public enum State {
         PROTECTED,
@@ -35,6 +35,7 @@ public record ProtectionVerdict(StoreSummary store, ProtectionSettings settings,
         NO_BACKUP,
         BACKUP_DAMAGED,
         NOT_ENCRYPTED,
+        OTHER_SERVICE,
         LOG_HAS_GAP,
         NO_LOG,
         KEYS_MISSING,
@@ -98,6 +99,9 @@ public record ProtectionVerdict(StoreSummary store, ProtectionSettings settings,
                                 : settings.find(Setting.ENCRYPT_TO)
                                         .filter(key -> !keys.contains(key))
                                         .map(_ -> "the newest backup is not encrypted to the recovery key"));
+            case OTHER_SERVICE ->
+                Optional.of("the newest backup is encrypted to the keys of another service")
+                        .filter(_ -> store.hasBaseOfOtherService(settings));
             case LOG_HAS_GAP -> store.gap();
             case NO_LOG ->
                 Optional.of("no shipped log continues the newest backup")

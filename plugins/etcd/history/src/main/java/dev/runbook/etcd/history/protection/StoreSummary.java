@@ -13,6 +13,7 @@ import dev.runbook.etcd.history.select.RecoverableWindow;
 import dev.runbook.etcd.history.select.ServiceFindings;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -45,7 +46,7 @@ public record StoreSummary(
         Set<ServiceFindings.Kind> findings,
         List<BackupCheckResult> checks) {
     /** An idle cluster gets one piece in a minute. */
-    private static final Duration MAX_SHIPPING_PAUSE = Duration.ofMinutes(2);
+    static final Duration MAX_SHIPPING_PAUSE = Duration.ofMinutes(2);
 
     static StoreSummary of(RecoverablePoints points, String url, Instant now) {
         var cluster = points.cluster();
@@ -96,6 +97,20 @@ public record StoreSummary(
                                 && backup.objects().stream()
                                         .anyMatch(object -> !ProtectionVerdict.isOlder(
                                                 Optional.of(object.modified()), Duration.ofMinutes(1), now))));
+    }
+
+    /** Returns the start of the part of the period whose backup and log the service reads back completely every hour. */
+    public Optional<Instant> findVerifiedStart() {
+        return period.flatMap(_ -> base)
+                .flatMap(Backup::findSnapshotManifest)
+                .map(manifest -> manifest.taken().truncatedTo(ChronoUnit.SECONDS));
+    }
+
+    /** Returns whether the base has the recovery key, and a key that the settings lack in place of one that they declare. */
+    boolean hasBaseOfOtherService(ProtectionSettings settings) {
+        var own = settings.list(Setting.ENCRYPT_TO);
+        var keys = base.map(StoreSummary::listRecipients).orElse(Set.of());
+        return !keys.containsAll(own) && !own.containsAll(keys) && keys.contains(own.getFirst());
     }
 
     /** Returns the time before which the store has every acknowledged write. */

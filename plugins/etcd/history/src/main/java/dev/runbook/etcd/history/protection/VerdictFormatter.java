@@ -35,8 +35,13 @@ public record VerdictFormatter(ProtectionVerdict verdict, String store) {
         var summary = verdict.store();
         var lines = new ArrayList<>(List.of(summary.cluster() + ": " + describe()));
         summary.findNewestPoint().ifPresent(time -> lines.add("  Newest recoverable write: " + formatAge(time, now)));
-        summary.period()
-                .ifPresent(period -> lines.add("  Recoverable period: " + period.start() + " to " + period.end()));
+        summary.period().ifPresent(period -> {
+            var start = summary.findVerifiedStart().orElseThrow();
+            lines.add("  Recoverable period: " + start + " to " + period.end());
+            if (period.start().isBefore(start)) {
+                lines.add("  Earlier points: stored since " + period.start() + ", but not verified every hour");
+            }
+        });
         summary.findLastDrill()
                 .ifPresent(drill -> lines.add("  Last drill: " + formatAge(drill.at(), now)
                         + drill.recovery()
@@ -126,6 +131,7 @@ public record VerdictFormatter(ProtectionVerdict verdict, String store) {
                 String.join("; ", verdict.store().loss().orElseThrow().listChoices());
             case NO_BACKUP, NOT_ENCRYPTED, NO_LOG -> adviseProtection(store);
             case BACKUP_DAMAGED, LOG_HAS_GAP, KEYS_MISSING, BACKUP_OVERDUE -> backUp;
+            case OTHER_SERVICE -> "stop any other service that writes to this store, and " + backUp;
             case TOO_OLD, BACKUP_FAILING, AUDIT_FAILING ->
                 repeat + ". It restarts the service, or names the host or the store at fault";
             case LOGIN_REFUSED ->

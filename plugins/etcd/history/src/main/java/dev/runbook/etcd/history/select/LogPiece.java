@@ -177,7 +177,10 @@ public record LogPiece(
         var signature = SAMPLE.matcher(trailer).replaceAll("");
         if (signers.isPresent()) {
             if (signature.isEmpty()) {
-                throw createDamageError("it is not signed");
+                throw new BackupCryptoException(
+                        BackupCryptoException.FailureKind.UNTRUSTED,
+                        "it is not signed",
+                        "investigate who wrote the object");
             }
             signers.get()
                     .verify(

@@ -160,14 +160,17 @@ public final class BackupCatalog {
                 BackupFetcher.verifySignature(
                         source.signers().get(), manifest.stored().name(), json, text, manifest.backup());
             } catch (BackupCryptoException e) {
-                return new ManifestState.UntrustedManifest(String.valueOf(e.getMessage()));
+                return new ManifestState.UntrustedManifest(
+                        String.valueOf(e.getMessage()),
+                        text.isPresent() && e.kind() == BackupCryptoException.FailureKind.UNTRUSTED);
             }
             var cluster = manifest.backup().cluster();
             var directory = BackupName.parseClusterName(
                     manifest.directory().isEmpty() ? source.store().url() : manifest.directory());
             if (checksDirectory && !directory.equals(cluster)) {
                 return new ManifestState.UntrustedManifest(
-                        "the backup belongs to cluster " + cluster + ", but is in the directory " + directory);
+                        "the backup belongs to cluster " + cluster + ", but is in the directory " + directory,
+                        /* hasOtherSigner= */ false);
             }
         }
         return BackupPart.parseManifest(json, manifest.backup(), manifest.part());

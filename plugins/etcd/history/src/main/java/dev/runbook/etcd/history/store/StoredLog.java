@@ -2,6 +2,7 @@ package dev.runbook.etcd.history.store;
 
 import com.google.common.math.LongMath;
 import dev.runbook.engine.crypto.AllowedSigners;
+import dev.runbook.engine.crypto.BackupCryptoException;
 import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.backup.store.BackupStoreException;
@@ -52,6 +53,9 @@ public final class StoredLog {
 
     private final Set<LogPiece> verified = new HashSet<>();
 
+    /** The pieces that were written or rewritten within two audit intervals, which allows for the clock of the store. */
+    private final Set<LogPiece> recentlyWritten = new HashSet<>();
+
     /** The original versions of the pieces that were deleted or overwritten in a versioned bucket. */
     private final Map<LogPiece, StoredObject> earlierVersions = new HashMap<>();
 
@@ -84,6 +88,8 @@ public final class StoredLog {
                 otherNames.add(name);
             } else if (!gone.remove(piece) && pieces.add(piece) && object.size() < piece.size()) {
                 unusable.put(piece, "it is truncated");
+            } else if (object.modified().isAfter(source.now().minus(AUDIT_INTERVAL.multipliedBy(2)))) {
+                recentlyWritten.add(piece);
             }
         }
         gone.removeAll(earlierVersions.keySet());
@@ -140,26 +146,36 @@ public final class StoredLog {
 
     /**
      * Reads back every piece that a restore of the latest write needs, and marks the unusable ones in the store. The pieces of
-     * earlier points can be much larger, so they are shared among the audits of up to a day.
+     * earlier points can be much larger, so they are shared among the audits of up to a day, unless the listing shows a recent write.
      *
      * @param signers the keys of the present shipper. Earlier pieces may have been signed with another key.
      */
     public void audit(BackupStore store, Optional<AllowedSigners> signers) throws IOException {
         boolean isIntact = false;
         while (!isIntact) {
-            isIntact = check(store, points.listPiecesOfLatest(), signers);
+            isIntact = check(store, points.listPiecesOfLatest(), signers, /* acceptsOtherSigner= */ false);
         }
+        checkMarkedPieces(store, 0);
+        // Other pieces may take the place of a damaged one.
+        do {
+            isIntact = check(store, selectEarlierPieces(), signers, /* acceptsOtherSigner= */ true);
+        } while (!isIntact);
+        markDamagedPieces(store);
+    }
+
+    private List<LogPiece> selectEarlierPieces() {
         var earlier = points.listPiecesOfPeriods();
-        earlier.removeAll(verified);
+        points.listPiecesOfLatest().forEach(earlier::remove);
         // With powers of two, a piece keeps its turn when the number of shares changes.
         long shares = Math.min(
                 MAX_AUDIT_SHARES,
                 LongMath.ceilingPowerOfTwo(
                         1 + earlier.stream().mapToLong(StoredLog::computeCost).sum() / CHECKED_BYTES));
         long number = findAuditNumber(source.now());
-        earlier.removeIf(piece -> Math.floorMod(piece.hash().hashCode() - number, shares) != 0);
-        check(store, List.copyOf(earlier));
-        markDamagedPieces(store);
+        return earlier.stream()
+                .filter(piece -> recentlyWritten.contains(piece)
+                        || Math.floorMod(piece.hash().hashCode() - number, shares) == 0)
+                .toList();
     }
 
     /** Records the pieces that a check has found to be unusable, because a later check may not read them again. */
@@ -217,16 +233,21 @@ public final class StoredLog {
 
     /** Reads back pieces, unless that has been done, and returns whether all are intact and authentic. */
     boolean check(BackupStore store, List<LogPiece> wanted) throws IOException {
-        return check(store, wanted, source.signers());
+        return check(store, wanted, source.signers(), /* acceptsOtherSigner= */ false);
     }
 
-    private boolean check(BackupStore store, List<LogPiece> wanted, Optional<AllowedSigners> signers)
+    private boolean check(
+            BackupStore store, List<LogPiece> wanted, Optional<AllowedSigners> signers, boolean acceptsOtherSigner)
             throws IOException {
         var remaining = new LinkedHashSet<>(wanted);
         remaining.removeIf(piece -> verified.contains(piece) || unusable.containsKey(piece));
         var failures = ObjectRequests.run(List.copyOf(remaining), piece -> {
             try (var stored = open(store, piece)) {
                 piece.verify(stored, signers, OutputStream.nullOutputStream());
+            } catch (BackupCryptoException e) {
+                if (!acceptsOtherSigner || e.kind() != BackupCryptoException.FailureKind.UNTRUSTED) {
+                    throw e;
+                }
             }
         });
         remaining.removeAll(failures.keySet());

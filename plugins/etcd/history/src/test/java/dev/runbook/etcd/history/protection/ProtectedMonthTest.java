@@ -110,8 +110,12 @@ class ProtectedMonthTest {
         assertThat(site.judge().risk()).isEmpty();
     }
 
+    /** Damages a piece in a way that no listing shows. */
     private void damage(LogPiece piece) {
+        var now = site.store.now;
+        site.store.now = piece.time();
         site.store.overwrite(piece.name(), new byte[(int) piece.size()]);
+        site.store.now = now;
     }
 
     /** Ships more than the 64 MB that a command reads back, since each piece counts as 64 kB, and returns the first piece. */

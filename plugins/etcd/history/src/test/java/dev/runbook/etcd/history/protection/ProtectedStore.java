@@ -1,5 +1,10 @@
 package dev.runbook.etcd.history.protection;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import com.google.common.primitives.Bytes;
+import dev.runbook.engine.crypto.AllowedSigners;
+import dev.runbook.engine.crypto.SshSigner;
 import dev.runbook.etcd.backup.BackupCheckResult;
 import dev.runbook.etcd.backup.BackupCheckResult.CheckLevel;
 import dev.runbook.etcd.backup.BackupJsonCodec;
@@ -37,11 +42,24 @@ final class ProtectedStore {
 
     final MemoryStore store = new MemoryStore();
     final MetadataCache cache = new MetadataCache();
+    Keys keys;
 
     private final LogPiece.History history;
     private long index = 5000;
 
+    /** The keys with which backups and pieces are written. The recipients are only recorded in the manifests. */
+    record Keys(List<String> recipients, Optional<SshSigner> signer) {
+        Optional<AllowedSigners> toSigners() throws IOException {
+            return signer.isPresent() ? Optional.of(signer.get().toAllowedSigners()) : Optional.empty();
+        }
+    }
+
     ProtectedStore() throws IOException {
+        this(new Keys(List.of("recovery"), Optional.empty()));
+    }
+
+    ProtectedStore(Keys keys) throws IOException {
+        this.keys = keys;
         store.now = Instant.parse("2026-06-01T00:00:00Z");
         history = new LogPiece.History(store.now, ClusterId.parse("c1"));
         backUp();
@@ -64,7 +82,7 @@ final class ProtectedStore {
     }
 
     void audit() throws IOException {
-        open().readOwnLog().audit(store, Optional.empty());
+        open().readOwnLog().audit(store, keys.toSigners());
     }
 
     long index() {
@@ -88,8 +106,22 @@ final class ProtectedStore {
                 content.length,
                 LogPiece.abbreviateHash(StreamDigest.of(content)),
                 true);
-        store.overwrite(piece.name(), content);
+        store.overwrite(piece.name(), Bytes.concat(content, sign(piece.name().getBytes(US_ASCII))));
         return piece;
+    }
+
+    /** Returns no bytes without a signer. */
+    private byte[] sign(byte[] message) {
+        try {
+            return keys.signer().isPresent()
+                    ? keys.signer()
+                            .get()
+                            .sign(message, BackupManifest.NAMESPACE)
+                            .getBytes(US_ASCII)
+                    : new byte[0];
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     void backUp() throws IOException {
@@ -135,19 +167,25 @@ final class ProtectedStore {
         var stem = name.baseName() + "." + part;
         var object = stem + (part.equals("db") ? ".zst.age" : ".tar.zst.age");
         var stored = new BackupManifest.StoredObjectInfo(
-                object, DATA.length, StreamDigest.of(DATA).sha256(), 0, "", List.of("recovery"));
+                object, DATA.length, StreamDigest.of(DATA).sha256(), 0, "", keys.recipients());
         store.overwrite(object, DATA);
-        store.overwrite(
-                stem + ".json",
-                BackupJsonCodec.write(new BackupManifest(
-                        1,
-                        name.baseName(),
-                        part,
-                        name.taken(),
-                        stored,
-                        content,
-                        new BackupManifest.CreatorInfo("", "", ""),
-                        Optional.empty())));
+        var json = BackupJsonCodec.write(new BackupManifest(
+                1,
+                name.baseName(),
+                part,
+                name.taken(),
+                stored,
+                content,
+                new BackupManifest.CreatorInfo("", "", ""),
+                Optional.empty()));
+        store.overwrite(stem + ".json", json);
+        if (keys.signer().isPresent()) {
+            store.overwrite(stem + ".json.sig", sign(json));
+        }
+    }
+
+    static Optional<SshSigner> createSigner() throws IOException {
+        return Optional.of(SshSigner.parse(SshSigner.generateKey().reveal(), "the signing key", Optional.empty()));
     }
 
     void recordCheck(Backup backup, CheckLevel kind) throws IOException {

@@ -48,6 +48,7 @@ class ProtectionVerdictTest {
         var keys = switch (fault) {
             case "plain" -> List.<String>of();
             case "other key" -> List.of("service");
+            case "other service" -> List.of("recovery", "other");
             case "new service key" -> List.of("recovery");
             default -> List.of("recovery", "service");
         };
@@ -173,6 +174,7 @@ class ProtectionVerdictTest {
         "damaged,            AT_RISK, BACKUP_DAMAGED",
         "plain,              AT_RISK, NOT_ENCRYPTED",
         "other key,          AT_RISK, NOT_ENCRYPTED",
+        "other service,      AT_RISK, OTHER_SERVICE",
         "gap,                AT_RISK, LOG_HAS_GAP",
         "no log,             AT_RISK, NO_LOG",
         "new CA,             AT_RISK, KEYS_MISSING",
