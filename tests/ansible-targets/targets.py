@@ -131,8 +131,10 @@ def prepare(target, keeps):
     shutil.copytree(f"{SOURCE}/{target}", directory, symlinks=True)
     if (directory / "host_vars").exists():
         shutil.copytree(directory / "host_vars", "/work/host_vars")
-    for dependencies in list(directory.glob("**/meta/main.yml")):
-        dependencies.unlink()
+    # This target asserts the name of its dependency, which has no tasks.
+    if target != "special_vars":
+        for dependencies in list(directory.glob("**/meta/main.yml")):
+            dependencies.unlink()
     playbook, *inventory = [directory / name for name in PLAYBOOKS.get(target, ["/work/site.yml"])]
     Path("/work/site.yml").write_text(f"- {{hosts: testhost, roles: [{target}]}}")
     if not os.path.exists("/home/ansibletest0"):
@@ -158,18 +160,22 @@ def observe(target):
     programs.run_ansible(arguments, f"/output/{target}.ansible.log")
 
 
-def run(*targets):
+def run(*targets, only_records=False):
     for target, _, selection in (each.partition(":") for each in targets):
         for directory in "/work/output", "/work/tmp":
             shutil.rmtree(directory, ignore_errors=True)
             os.mkdir(directory)
         if Path(SOURCE, target, "runme.sh").exists() and target not in ROLES | PLAYBOOKS.keys():
-            sections.run(target, selection)
-        else:
+            sections.run(target, selection, only_records)
+        elif not only_records:
             arguments = prepare(target, lambda name: not re.match(f"{OBSERVED}|{NOT_RUN}", name))
             environment = programs.ENVIRONMENT | {"ANSIBLE_ROLES_PATH": SOURCE}
             programs.run_runbook(arguments, f"/output/{target}.log", environment=environment, probes=True)
-        print(target, file=sys.stderr)
+        print("recorded" if only_records else "ran", target, file=sys.stderr)
+
+
+def record(*targets):
+    run(*targets, only_records=True)
 
 
 def list_removed(index, file):
@@ -253,4 +259,4 @@ def score(output):
 
 
 if __name__ == "__main__":
-    {"instrument": instrument, "observe": observe, "run": run, "score": score}[sys.argv[1]](*sys.argv[2:])
+    {"instrument": instrument, "observe": observe, "record": record, "run": run, "score": score}[sys.argv[1]](*sys.argv[2:])
