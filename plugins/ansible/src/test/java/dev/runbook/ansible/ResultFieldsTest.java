@@ -7,6 +7,9 @@ import dev.runbook.engine.runtime.execute.RunOutcome;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -90,6 +93,37 @@ class ResultFieldsTest extends LocalShellsTestBase {
                 .containsOnly(
                         "update http://proxy.invalid:3128 [a, *.b]",
                         "no-such-package http://proxy.invalid:3128 [a, *.b]");
+    }
+
+    @Test
+    void registersVariableOfDebugUnderItsName() throws Exception {
+        var result = apply("""
+                - hosts: a
+                  gather_facts: false
+                  vars: {port: {number: 80}}
+                  tasks:
+                    - {debug: {var: port.number}, register: known}
+                    - {debug: {var: missing}, register: unknown}
+                    - debug: {msg: "{{ known['port.number'] }} {{ 'msg' in known }} {{ unknown.missing }}"}
+                """);
+
+        assertThat(result.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
+        assertThat(messages)
+                .contains("a: VARIABLE IS NOT DEFINED!", "a: 80 False << error 1 - 'missing' is undefined >>");
+    }
+
+    @Test
+    void describesTemplateFileInVariables() throws Exception {
+        var template = Files.writeString(
+                directory.resolve("header.j2"),
+                "{{ template_host }} {{ template_uid }} {{ template_mtime.year }} {{ template_run_date > template_mtime }}");
+        Files.setLastModifiedTime(template, FileTime.from(Instant.parse("2020-06-01T00:00:00Z")));
+
+        apply("- {hosts: a, gather_facts: false, tasks: [debug: {msg: \"{{ lookup('template', '" + template
+                + "') }}\"}]}");
+
+        var host = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+        assertThat(messages).contains("a: " + host + " " + System.getProperty("user.name") + " 2020 True");
     }
 
     @Test

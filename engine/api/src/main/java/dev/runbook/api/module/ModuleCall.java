@@ -184,8 +184,12 @@ public sealed interface ModuleCall {
      */
     record Prompt(String text, boolean echoes, Function<String, Map<String, Object>> fields) implements ModuleCall {}
 
-    /** A message, as it is printed and as the field {@code msg} has it. */
-    record Message(String text, Object value) implements ModuleCall {}
+    /** A message, as it is printed and as the result has it in its only field. */
+    record Message(String text, Object value, String field) implements ModuleCall {
+        public Message(String text, Object value) {
+            this(text, value, "msg");
+        }
+    }
 
     /** A task that succeeds without any work. */
     record Passed(Map<String, Object> fields) implements ModuleCall {

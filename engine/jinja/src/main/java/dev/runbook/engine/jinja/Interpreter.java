@@ -163,7 +163,11 @@ final class Interpreter {
                 yield value;
             }
             // Ansible formats the values last, so it prints a list with the items that were appended in between.
-            default -> SecretValues.concatenate(Values.mapItems(output, value -> Values.toOutput(value, false)));
+            default ->
+                OwnWording.check(
+                        "~",
+                        output,
+                        SecretValues.concatenate(Values.mapItems(output, value -> Values.toOutput(value, false))));
         };
     }
 

@@ -36,7 +36,8 @@ final class Operators {
         requireDefined(left);
         requireDefined(right);
         if (operator.equals("~") || (operator.equals("+") && isString(left) && isString(right))) {
-            return SecretValues.concatenate(List.of(left, right));
+            var parts = List.of(left, right);
+            return OwnWording.check("~", parts, SecretValues.concatenate(parts));
         }
         if (operator.equals("+") && Values.areSequencesOfSameType(left, right)) {
             var items = toList(left);

@@ -19,6 +19,10 @@ public final class OwnWording {
     private static final Set<String> SEARCHES =
             Members.parseNames("match search regex regex_search regex_findall startswith endswith find rfind");
 
+    /** The operations whose text includes the parts of their input. */
+    private static final Set<String> CONVERSIONS =
+            Members.parseNames("~ join string lower upper to_json to_nice_json to_yaml to_nice_yaml");
+
     private static final Set<Object> NOT_FOUND = Set.of(false, Values.NONE, List.of(), -1L);
 
     private OwnWording() {}
@@ -34,27 +38,42 @@ public final class OwnWording {
 
     /** Returns the result of a filter, a test or a method. A text that derives from such a message is tracked too. */
     static Object check(String operation, Object input, Object result) {
-        // A search in a whole result also searches its message.
-        var subject = SEARCHES.contains(operation) && input instanceof Map<?, ?> fields ? fields.get("msg") : input;
-        if (!(subject instanceof String text) || !MESSAGES.contains(text)) {
+        boolean readsParts = SEARCHES.contains(operation) || CONVERSIONS.contains(operation);
+        if (MESSAGES.isEmpty() || !(readsParts ? containsMessage(input) : MESSAGES.contains(input))) {
             return result;
         }
-        if (SEARCHES.contains(operation)) {
-            requireMatch(text, !NOT_FOUND.contains(result));
+        if (SEARCHES.contains(operation) && NOT_FOUND.contains(result)) {
+            throw createRefusal();
         }
         return result instanceof String derived ? mark(derived) : result;
+    }
+
+    /** Returns whether a value is such a message, a result that has one, or a list with either. */
+    private static boolean containsMessage(Object value) {
+        return switch (value) {
+            case List<?> items -> items.stream().anyMatch(OwnWording::containsMessage);
+            case Map<?, ?> fields ->
+                fields.containsKey("failed")
+                        && (MESSAGES.contains(fields.get("msg"))
+                                || (fields.get("results") instanceof List<?> items && containsMessage(items)));
+            default -> MESSAGES.contains(value);
+        };
     }
 
     /** Returns the outcome of a comparison with a text, unless that outcome may be another one in Ansible. */
     static boolean requireMatch(String text, boolean matches) {
         if (!matches && MESSAGES.contains(text)) {
-            throw JinjaException.of(
-                    JinjaException.Kind.UNSUPPORTED,
-                    Problem.onCommandLine(
-                            "ansible-construct",
-                            "the message of this failure lacks the text, but Ansible has other words and may have it",
-                            "test `failed`, `rc`, `stderr` or `status` instead"));
+            throw createRefusal();
         }
         return matches;
+    }
+
+    private static JinjaException createRefusal() {
+        return JinjaException.of(
+                JinjaException.Kind.UNSUPPORTED,
+                Problem.onCommandLine(
+                        "ansible-construct",
+                        "the message of this failure lacks the text, but Ansible has other words and may have it",
+                        "test `failed`, `rc`, `stderr` or `status` instead"));
     }
 }

@@ -7,6 +7,7 @@ import dev.runbook.api.module.ModuleSyntax;
 import dev.runbook.api.module.ModuleTrait;
 import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.jinja.LazyMap;
+import dev.runbook.engine.jinja.OwnWording;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,8 +19,8 @@ public final class DebugModule extends AbstractModule<DebugModule.Arguments> {
     private static final Pattern OUTPUT =
             Pattern.compile("(?:[^{]*\\{\\{\\s*)?([A-Za-z_]\\w*\\.std(?:out|err)(?:_lines)?)\\b");
 
-    /** The value to print, or empty if the task prints nothing, and whether {@code verbosity} skips the task. */
-    public record Arguments(Optional<Object> message, boolean isSkipped) {}
+    /** The message, or empty if the task prints nothing, and whether {@code verbosity} skips the task. */
+    public record Arguments(Optional<ModuleCall.Message> message, boolean isSkipped) {}
 
     public DebugModule() {
         super("debug", ModuleTrait.NEEDS_NO_HOST, ModuleTrait.ONLY_REPORTS);
@@ -48,23 +49,39 @@ public final class DebugModule extends AbstractModule<DebugModule.Arguments> {
                             .isPresent()
                     && !context.keywords().registersResult()
                     && printsUnrecordedOutput(context)) {
-                return new Arguments(Optional.of(e.reason()), false);
+                return new Arguments(Optional.of(new ModuleCall.Message(e.reason(), e.reason())), false);
             }
             throw e;
         }
     }
 
-    private static Object evaluateMessage(ModuleContext context) {
+    private static ModuleCall.Message evaluateMessage(ModuleContext context) {
         var written = context.writtenArguments();
         var variable = written.evaluate("var").orElse(null);
         if (variable == null) {
-            return written.evaluate("msg").orElse("Hello world!");
+            var message = written.evaluate("msg").orElse("Hello world!");
+            return new ModuleCall.Message(Messages.format(message), message);
         }
         // A computed name may come from a host, and must not become an expression.
         if (!written.isLiteral("var") && !variable.toString().matches("\\w+(\\.\\w+|\\[\\d+])*")) {
             throw context.unsupported("a computed expression in `var`", "use `msg`");
         }
-        return context.evaluate("(" + variable + ") | default('VARIABLE IS NOT DEFINED!')", Map.of());
+        var expression = variable.toString();
+        try {
+            var value = context.evaluate("(" + expression + ")", Map.of());
+            return new ModuleCall.Message(Messages.format(value), value, expression);
+        } catch (JinjaException e) {
+            // A value that is only partly undefined fails the task.
+            if (e.kind() != JinjaException.Kind.UNDEFINED
+                    || context.evaluate("(" + expression + ") is defined", Map.of())
+                            .equals(true)) {
+                throw e;
+            }
+            var error = e.undefinedVariable()
+                    .map(name -> "<< error 1 - '" + name + "' is undefined >>")
+                    .orElseGet(() -> OwnWording.mark("<< error 1 - " + e.reason() + " >>"));
+            return new ModuleCall.Message("VARIABLE IS NOT DEFINED!", error, expression);
+        }
     }
 
     private static boolean printsUnrecordedOutput(ModuleContext context) {
@@ -88,8 +105,6 @@ public final class DebugModule extends AbstractModule<DebugModule.Arguments> {
             return new ModuleCall.Skipped(Map.of("skipped", true, "skipped_reason", "Verbosity threshold not met."));
         }
         var message = arguments.message().orElse(null);
-        return message == null
-                ? new ModuleCall.Passed(Map.of(LazyMap.UNAVAILABLE_KEYS, List.of("*", "msg")))
-                : new ModuleCall.Message(Messages.format(message), message);
+        return message == null ? new ModuleCall.Passed(Map.of(LazyMap.UNAVAILABLE_KEYS, List.of("*", "msg"))) : message;
     }
 }

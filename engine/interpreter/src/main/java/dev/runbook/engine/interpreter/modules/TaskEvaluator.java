@@ -45,6 +45,7 @@ public record TaskEvaluator(VariableSources sources, TaskScope scope, boolean is
             new ConnectionCheck(scope, sources.reads()).check();
             var context = new TaskContext(sources, scope, isRescued);
             var call = evaluateCall(context);
+            requireLocalConnection(call);
             return addKeywords(call, context.flags());
         } catch (IllegalArgumentException e) {
             throw Refusals.create("invalid-value", String.valueOf(e.getMessage()), "")
@@ -53,6 +54,18 @@ public record TaskEvaluator(VariableSources sources, TaskScope scope, boolean is
             throw e.at(position);
         } finally {
             scope.clearCache();
+        }
+    }
+
+    private void requireLocalConnection(ModuleCall call) {
+        if (sources.inventory().isModified()
+                && !(call instanceof ControlCall)
+                && !sources.modules().has(scope.task(), ModuleTrait.NEEDS_NO_HOST)
+                && sources.inventory().hasLostLocalConnection(new TaskUser(scope).findHost())
+                && !scope.findKeyword("connection").equals(Optional.of("local"))) {
+            throw Refusals.unsupported(
+                    "reaching localhost over SSH, as Ansible does after add_host has added that name,",
+                    "give `ansible_connection: local` to add_host");
         }
     }
 

@@ -337,6 +337,9 @@ final class ItemRun {
 
     private void start() {
         var value = checkCondition() ? evaluateUnlessSkipped().orElse(null) : null;
+        if (!loopVariables.isEmpty() && !(value instanceof Value.Failed)) {
+            checkLabel(/* isRun= */ value != null);
+        }
         if (value == null) {
             isSkipped = true;
             return;
@@ -365,6 +368,20 @@ final class ItemRun {
             task.findRole().ifPresent(role -> owner.state.startedRoles.add(role.identity()));
         }
         attempt(evaluated);
+    }
+
+    /** Ansible evaluates the label after the item, even after a skipped one, and then fails the item if that is undefined. */
+    private void checkLabel(boolean isRun) {
+        boolean setsVariables = has(ModuleTrait.SETS_NAMED_VARIABLES) || has(ModuleTrait.SETS_ANY_VARIABLE);
+        if (TaskLoop.findControl(task, "label").isEmpty()
+                || (isRun && setsVariables)
+                || sources.stages().limits().hasUnreadVariables()) {
+            return;
+        }
+        var visible = new HashMap<>(locals);
+        owner.register.ifPresent(
+                name -> visible.put(name, isRun ? Variable.unknown("the result of the item", false) : result.get()));
+        new TaskLoop(owner.createScope(visible)).requireDefinedLabel();
     }
 
     /** Returns whether the item is only a step, so that nothing in the interpreter depends on whether it runs. */
@@ -454,7 +471,7 @@ final class ItemRun {
 
     private void printMessage(ModuleCall.Message message) {
         new ItemWriter(this).writeMessage(secrecy.hasPrivateInput() ? MessageText.HIDDEN : message.text());
-        var fields = TaskResults.createPartial(Map.of("msg", message.value()));
+        var fields = TaskResults.create(Map.of(message.field(), message.value()));
         var judge = new ItemJudge(this);
         if (judge.mustSeeResult()) {
             judge.judge(fields);

@@ -5,6 +5,7 @@ import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.formats.yaml.YamlDialect;
 import dev.runbook.engine.formats.yaml.YamlDocument;
 import dev.runbook.engine.formats.yaml.YamlValue.Mapping;
+import dev.runbook.engine.formats.yaml.YamlValue.MappingEntry;
 import dev.runbook.engine.interpreter.model.FreeForm;
 import dev.runbook.engine.interpreter.model.Play;
 import dev.runbook.engine.interpreter.model.ProblemLog;
@@ -203,7 +204,7 @@ public final class PlaybookRun {
                         .findFirst();
                 if (other.isEmpty()) {
                     sources.inventory().setHiddenDirectories(listHiddenDirectories(directory));
-                    createPlayRun(keys, directory).runPlay(imported);
+                    createPlayRun(renameUser(keys), directory).runPlay(imported);
                     return;
                 }
                 var importing = new Play(keys, directory);
@@ -225,6 +226,18 @@ public final class PlaybookRun {
                                 .toList());
             });
         }
+    }
+
+    /** In a play, {@code user} is the old name of {@code remote_user}. */
+    private static Mapping renameUser(Mapping play) {
+        if (play.keys().contains("remote_user")) {
+            return play;
+        }
+        var entries = play.entries().stream()
+                .map(entry -> entry.name().equals("user")
+                        ? new MappingEntry(entry.key().withText("remote_user"), entry.value())
+                        : entry);
+        return new Mapping(play.position(), entries.toList());
     }
 
     /** Ansible reads the variables next to the main playbook only for the plays in that directory, or with an inventory there. */

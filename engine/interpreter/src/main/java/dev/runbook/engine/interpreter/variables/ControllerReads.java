@@ -6,16 +6,20 @@ import dev.runbook.engine.jinja.ControllerAccess;
 import dev.runbook.engine.jinja.ControllerAccess.PathProperty;
 import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.jinja.JinjaTemplate;
+import dev.runbook.engine.jinja.JinjaValue;
 import dev.runbook.engine.jinja.SecretNames;
 import dev.runbook.engine.jinja.TemplateSyntax;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -25,17 +29,51 @@ import java.util.stream.Stream;
  * @param template the template file that is being rendered
  */
 public record ControllerReads(TaskScope scope, Optional<Path> template) implements ControllerAccess {
+    private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
+
     /** Returns the scope for a template file, which can include other files. */
     public static TaskScope enterTemplate(TaskScope scope, String name, Path template, Object destination) {
+        var reads = new ControllerReads(scope, Optional.of(template));
         return scope.with(Map.of(
                 VARIABLE,
-                new ControllerReads(scope, Optional.of(template)),
+                reads,
+                "template_host",
+                defer(() -> reads.readProperty(
+                        "host name", () -> Files.readString(HOST_NAME).strip())),
+                "template_uid",
+                defer(() -> reads.readProperty(
+                        "owner of " + template, () -> Files.getOwner(template).getName())),
+                "template_mtime",
+                defer(() -> toDate(Instant.parse(reads.readProperty(
+                                "time of " + template,
+                                () -> Files.getLastModifiedTime(template).toInstant()))
+                        .atZone(ZoneId.systemDefault()))),
+                "template_run_date",
+                defer(() -> toDate(reads.readClock())),
                 "template_path",
                 name,
                 "template_fullpath",
                 template.toString(),
                 "template_destpath",
                 destination));
+    }
+
+    private static Variable defer(Supplier<Object> value) {
+        return Variable.computed(value, () -> false);
+    }
+
+    private static Object toDate(ZonedDateTime time) {
+        return new JinjaValue.DateTime(time.toLocalDateTime().truncatedTo(ChronoUnit.MICROS));
+    }
+
+    private String readProperty(String key, Callable<Object> source) {
+        return readOnce(key, () -> {
+            try {
+                return source.call();
+            } catch (Exception e) {
+                throw JinjaException.unreadable("cannot read the " + key + ": " + e.getMessage(), "");
+            }
+        });
     }
 
     @Override

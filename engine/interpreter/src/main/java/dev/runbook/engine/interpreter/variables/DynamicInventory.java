@@ -138,11 +138,26 @@ public final class DynamicInventory {
         boolean isNew = NAME.matcher(change.host()).matches()
                 && loaded.inventory().findHost(change.host()).isEmpty();
         for (var name : change.variables().keySet()) {
-            if (!isNew && ConnectionVariables.includes(name)) {
+            if (!isNew && ConnectionVariables.includes(name) && !keepsLocalConnection(change, name)) {
                 throw Refusals.unsupported(
                         "setting " + name + " with " + module, "define the host and its connection in the inventory");
             }
         }
+    }
+
+    private boolean keepsLocalConnection(ModuleCall.Membership change, String name) {
+        return name.equals("ansible_connection")
+                && "local".equals(change.variables().get(name))
+                && current.findHost(change.host())
+                        .filter(InventoryHost::isImplicitLocalhost)
+                        .isPresent();
+    }
+
+    /** Returns whether {@code add_host} has replaced the implicit localhost with a host that Ansible reaches over SSH. */
+    public boolean hasLostLocalConnection(InventoryHost host) {
+        return host.isImplicitLocalhost()
+                && current.hostNames().contains(host.name())
+                && !getData(host).addedVariables.containsKey("ansible_connection");
     }
 
     /** Returns whether a host pattern may select other hosts than in the loaded inventory. */
@@ -153,6 +168,7 @@ public final class DynamicInventory {
     public boolean isChangedBy(ModuleCall.Membership change) {
         var host = current.findHost(change.host());
         return host.isEmpty()
+                || (change.parents().isEmpty() && !current.hostNames().contains(change.host()))
                 || !host.get().groups().containsAll(change.groups())
                 || !change.parents().stream().allMatch(parent -> hasChildren(parent, change.groups()))
                 || !getData(host.get())
@@ -227,6 +243,12 @@ public final class DynamicInventory {
         var regrouped = loaded.inventory().hosts().getFirst().origin().regroup(memberships, problems::report);
         current = current.withHosts(
                 regrouped.hosts().stream().map(this::completeHost).toList(), regrouped.groups());
+        var localhost = regrouped.implicitLocalhost();
+        if (!localhost.groups().isEmpty()) {
+            var changes = new LinkedHashMap<>(localhost.vars());
+            loaded.inventory().implicitLocalhost().vars().forEach(changes::remove);
+            current = current.withImplicitLocalhost(completeHost(localhost.withVars(changes)));
+        }
         for (var host : current.findHosts(data.keySet())) {
             getData(host).host = host;
         }
@@ -243,11 +265,12 @@ public final class DynamicInventory {
             throw Refusals.unsupported(
                     "this name of a host or a group", "use only letters, digits, dots, hyphens and underscores");
         }
-        if (current.findHost(member.host())
-                .filter(InventoryHost::isImplicitLocalhost)
-                .isPresent()) {
+        if (doubt.isPresent()
+                && current.findHost(member.host())
+                        .filter(InventoryHost::isImplicitLocalhost)
+                        .isPresent()) {
             throw Refusals.unsupported(
-                    "changing the implicit localhost",
+                    "changing the implicit localhost under a condition on a result",
                     "add localhost to the inventory, with `ansible_connection: local`");
         }
         if (doubt.isPresent() && !member.groups().isEmpty()) {

@@ -17,6 +17,7 @@ import dev.runbook.engine.language.expression.Value;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -77,21 +78,14 @@ public record TaskLoop(TaskScope scope) {
 
     private static Map<String, Object> describePosition(List<Object> items, int index, boolean listsAllItems) {
         long count = items.size();
-        var loop = new HashMap<String, Object>(Map.of(
-                "index0",
-                (long) index,
-                "index",
-                index + 1L,
-                "first",
-                index == 0,
-                "last",
-                index == count - 1,
-                "length",
-                count,
-                "revindex",
-                count - index,
-                "revindex0",
-                count - index - 1));
+        var loop = new LinkedHashMap<String, Object>();
+        loop.put("index", index + 1L);
+        loop.put("index0", (long) index);
+        loop.put("first", index == 0);
+        loop.put("last", index == count - 1);
+        loop.put("length", count);
+        loop.put("revindex", count - index);
+        loop.put("revindex0", count - index - 1);
         if (listsAllItems) {
             loop.put("allitems", items);
         }
@@ -175,6 +169,20 @@ public record TaskLoop(TaskScope scope) {
         return scope.task()
                 .find("name")
                 .map(value -> findPlainText(value).orElse(value instanceof Scalar source ? source.text() : ""));
+    }
+
+    /** Refuses a label that is undefined. A label that needs a pending result is not worth a stage. */
+    public void requireDefinedLabel() {
+        var label = findControl("label").orElseThrow();
+        if (scope.sources.privacy().track(() -> scope.withoutRunTimeLookups().evaluate(label))
+                        instanceof Value.Failed<Object> failed
+                && failed.cause().kind() == JinjaException.Kind.UNDEFINED) {
+            throw Refusals.create(
+                            "ansible-construct",
+                            "the label uses an undefined value, for which Ansible fails the item after its work",
+                            "correct the label, or add the filter `default`")
+                    .at(label.position());
+        }
     }
 
     /** The name of a task, and the label of an item if that is short and plain. */

@@ -742,9 +742,7 @@ public final class TaskScope {
                 kept.replaceAll((_, item) -> removeOmitted(item));
                 yield kept;
             }
-            case String text
-            when !text.equals(OMIT) && text.contains(OMIT) ->
-                throw JinjaException.unsupported("\"omit\" as a part of a string");
+            case String text when !text.equals(OMIT) && text.contains(OMIT) -> text.replace(OMIT, "<<Omit>>");
             default -> value;
         };
     }
@@ -791,7 +789,13 @@ public final class TaskScope {
 
     public Optional<Boolean> findFlag(String key) {
         return findKeyword(key)
-                .map(value -> toFlag(value, task.findInherited(key).orElseThrow(), key));
+                .map(value -> toFlag(value, task.findInherited(key).orElseThrow(), key))
+                .or(() -> findDefaultFlag(key));
+    }
+
+    /** Returns the value that a setting of Ansible gives to a keyword. */
+    private Optional<Boolean> findDefaultFlag(String key) {
+        return key.equals("no_log") ? sources.files().findFlag(key) : Optional.empty();
     }
 
     static boolean toFlag(Object value, YamlValue written, String key) {
@@ -817,7 +821,7 @@ public final class TaskScope {
 
     /** Returns whether a keyword has the given value, or has a value that a forecast does not know. */
     public boolean mayHaveFlag(String key, boolean value) {
-        if (task.findInherited(key).isEmpty()) {
+        if (task.findInherited(key).isEmpty() && findDefaultFlag(key).isEmpty()) {
             return false;
         }
         try {

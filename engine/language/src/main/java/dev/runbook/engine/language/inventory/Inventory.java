@@ -135,6 +135,14 @@ public final class Inventory {
         return new Inventory(otherHosts, otherGroups, implicitLocalhost, Optional.empty());
     }
 
+    public InventoryHost implicitLocalhost() {
+        return implicitLocalhost;
+    }
+
+    public Inventory withImplicitLocalhost(InventoryHost other) {
+        return new Inventory(hosts, groups, other, declared);
+    }
+
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Inventory that

@@ -86,6 +86,10 @@ final class InventoryGroupTree {
             ordered.addAll(draft.getOrCreateGroup(next).hosts);
             listChildren(next).stream().filter(seen::add).forEach(queue::addLast);
         }
+        if (group.equals(InventoryGroup.ALL)) {
+            // The implicit localhost can join a group, but never belongs to `all`.
+            ordered.retainAll(draft.hosts.keySet());
+        }
         return List.copyOf(ordered);
     }
 

@@ -53,7 +53,7 @@ public record InventoryHost(
         this(name, groups, vars, connectionSettings, InventoryOrigin.NONE);
     }
 
-    InventoryHost withVars(Map<String, YamlValue> others) {
+    public InventoryHost withVars(Map<String, YamlValue> others) {
         return new InventoryHost(name, groups, others, connectionSettings, origin);
     }
 

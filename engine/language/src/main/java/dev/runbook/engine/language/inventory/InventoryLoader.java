@@ -301,10 +301,11 @@ public final class InventoryLoader {
         }
         var localhost = InventoryHost.IMPLICIT_LOCALHOST.name();
         if (!draft.hosts.containsKey(localhost)) {
-            var variables = mergeVariables(localhost, List.of(), draft, varsFiles);
+            var memberships = groupsOfHosts.getOrDefault(localhost, List.of());
+            var variables = mergeVariables(localhost, tree.sortByPrecedence(memberships), draft, varsFiles);
             variables.keySet().removeIf(NOT_FOR_IMPLICIT_LOCALHOST.asMatchPredicate());
             InventoryDecryptor.erasePasswords(variables);
-            origin.declareImplicitLocalhost(variables);
+            origin.declareImplicitLocalhost(memberships, variables);
         }
         return origin.toInventory();
     }

@@ -20,6 +20,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** What the hosts of one inventory share to evaluate their variables. It is not a record, so that it prints no secret. */
 public final class InventoryOrigin {
@@ -57,10 +58,10 @@ public final class InventoryOrigin {
                         name, hostGroups, variables, new ConnectionSettingsResult.InvalidSettings(List.of()), this));
     }
 
-    void declareImplicitLocalhost(Map<String, YamlValue> variables) {
+    void declareImplicitLocalhost(List<String> hostGroups, Map<String, YamlValue> variables) {
         var plain = InventoryHost.IMPLICIT_LOCALHOST;
-        implicitLocalhost = Optional.of(
-                new InventoryHost(plain.name(), plain.groups(), variables, plain.connectionSettings(), this));
+        implicitLocalhost =
+                Optional.of(new InventoryHost(plain.name(), hostGroups, variables, plain.connectionSettings(), this));
     }
 
     boolean isImplicitLocalhost(String host) {
@@ -82,7 +83,7 @@ public final class InventoryOrigin {
      */
     public Inventory regroup(List<GroupMembership> memberships, Consumer<Problem> problems) {
         return regrouping.apply(memberships, problems).withVariables((name, variables) -> {
-            var declared = hosts.get(name);
+            var declared = findDeclared(name);
             if (declared != null) {
                 declared.vars().forEach(variables::remove);
             }
@@ -96,8 +97,12 @@ public final class InventoryOrigin {
     }
 
     boolean isDeclared(String host, String variable) {
-        var declared = isImplicitLocalhost(host) ? implicitLocalhost.orElseThrow() : hosts.get(host);
+        var declared = findDeclared(host);
         return declared != null && declared.vars().containsKey(variable);
+    }
+
+    private @Nullable InventoryHost findDeclared(String host) {
+        return isImplicitLocalhost(host) ? implicitLocalhost.orElseThrow() : hosts.get(host);
     }
 
     /** Returns the file in which a host first appears. */

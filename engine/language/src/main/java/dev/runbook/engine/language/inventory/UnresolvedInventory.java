@@ -116,7 +116,9 @@ final class UnresolvedInventory {
             target.hosts.addAll(group.hosts);
         });
         for (var member : memberships) {
-            copy.hosts.putIfAbsent(member.host(), Map.of());
+            if (member.declaresHost()) {
+                copy.hosts.putIfAbsent(member.host(), Map.of());
+            }
             for (var group : member.groups()) {
                 copy.defineGroup(group).hosts.add(member.host());
                 member.parents()

@@ -86,7 +86,7 @@ public record HostPatternTerm(SetOperator operator, TermMatcher matcher, TermLoc
             if (group != null) {
                 hosts.addAll(group.subscriptOrder());
             }
-            // As in Ansible, the implicit localhost is selected only by name, never by a wildcard or group.
+            // As in Ansible, the implicit localhost is selected by its name, but never by a wildcard.
             inventory.findHost(name).ifPresent(host -> hosts.add(host.name()));
             return hosts;
         }
