@@ -39,14 +39,27 @@ record StoreCheck(BackupStore store, ProtectionSettings settings, Instant now) {
                     + ", and no record shows that a restore has made " + current.describe()
                     + " from them; choose another directory with --to, and omit --identity");
         }
-        var recipients = StoreSummary.listRecipients(newest.get());
-        if (!recipients.isEmpty() && !recipients.contains(settings.get(Setting.ENCRYPT_TO))) {
+        requireSameKeys(newest.get(), signers);
+    }
+
+    void requireSameKeys(Backup newest, AllowedSigners signers) throws IOException, UsageException {
+        var recoveryKey = settings.get(Setting.ENCRYPT_TO);
+        var backups = ProtectionStatus.readCluster(new StoreSource(store, Optional.of(signers), now))
+                .backups();
+        // These keys have been used for this store, so the service replaces a newest backup that is damaged or has
+        // other keys.
+        if (backups.stream()
+                .anyMatch(backup -> StoreSummary.listRecipients(backup).contains(recoveryKey))) {
+            return;
+        }
+        var recipients = StoreSummary.listRecipients(newest);
+        if (!recipients.isEmpty() && !recipients.contains(recoveryKey)) {
             throw new UsageException(
                     "the backups in " + store.url()
                             + " are encrypted to another key; pass their recovery file or age key with --identity, or choose another directory with --to");
         }
-        if (ProtectionStatus.readCluster(new StoreSource(store, Optional.of(signers), now)).backups().stream()
-                .filter(backup -> backup.name().equals(newest.get().name()))
+        if (backups.stream()
+                .filter(backup -> backup.name().equals(newest.name()))
                 .flatMap(backup -> backup.parts().stream())
                 .anyMatch(part -> part.signed() && part.isUntrusted())) {
             throw new UsageException(
