@@ -21,12 +21,14 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -41,7 +43,7 @@ import java.util.stream.Stream;
  * <p>An interrupted step has recorded nothing, so a version is attributed to that step if the file has not changed since
  * the step's last action ended. {@link EditedTreeFinder} covers the paths inside directories.
  */
-record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder log, RunPlan plan) {
+final class EditedFileGuard {
     /** The run file with one line for each known version: the SHA-256 of the path and the SHA-256 of the content. */
     private static final String RUN_FILE = "file-versions";
 
@@ -50,6 +52,29 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
 
     private static final int MAX_REPORTED_EDITS = 20;
     private static final Duration QUERY_TIMEOUT = Duration.ofMinutes(2);
+
+    private final NodeSet fleet;
+    private final NodeLockRequest claim;
+    private final RunEventRecorder log;
+    private final RunPlan plan;
+
+    /** For each host, the paths that the plan overwrites. They are needed after every step, so they are listed once. */
+    private final Map<String, List<Target>> targets = new ConcurrentHashMap<>();
+
+    /** The index of the last step that follows each barrier. */
+    private final Map<Integer, Integer> lastStepByBarrier = new HashMap<>();
+
+    private record Target(int step, String path) {}
+
+    EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder log, RunPlan plan) {
+        this.fleet = fleet;
+        this.claim = claim;
+        this.log = log;
+        this.plan = plan;
+        for (var step : plan.steps()) {
+            step.barrier().ifPresent(first -> lastStepByBarrier.merge(first, step.index(), Math::max));
+        }
+    }
 
     /** Records the current versions before a process executes its first step, when no edit has been found. */
     void recordInitialVersions(Set<String> hosts) {
@@ -64,11 +89,14 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
         int index = (finished ? steps.getLast() : steps.getFirst()).index();
         recordVersions(hosts, host -> {
             var changes = listEndedChanges(steps, host);
-            return changes.isEmpty()
-                    ? List.of()
-                    : listTargetsAfter(index, host).stream()
-                            .filter(path -> changes.stream().anyMatch(action -> mayChange(action, path)))
-                            .toList();
+            var later = changes.isEmpty() ? List.<String>of() : listTargetsAfter(index, host);
+            if (later.isEmpty() || changes.stream().anyMatch(Action::mayChangeUnknownPaths)) {
+                return later;
+            }
+            var affected = changes.stream().flatMap(Action::streamAffectedPaths).toList();
+            return later.stream()
+                    .filter(path -> affected.stream().anyMatch(tree -> isAtOrBelow(path, tree)))
+                    .toList();
         });
     }
 
@@ -98,11 +126,18 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
     }
 
     private List<String> listTargetsAfter(int index, String host) {
-        return plan.steps().stream()
-                .filter(step -> step.index() > index)
-                .flatMap(step -> step.actionsOn(host).stream())
-                .flatMap(EditedFileGuard::streamOverwrittenPaths)
+        return targets.computeIfAbsent(host, this::listTargets).stream()
+                .filter(target -> target.step() > index)
+                .map(Target::path)
                 .distinct()
+                .toList();
+    }
+
+    private List<Target> listTargets(String host) {
+        return plan.steps().stream()
+                .flatMap(step -> step.actionsOn(host).stream()
+                        .flatMap(EditedFileGuard::streamOverwrittenPaths)
+                        .map(path -> new Target(step.index(), path)))
                 .toList();
     }
 
@@ -115,8 +150,11 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
     }
 
     private static boolean isAffectedBy(Action action, String path) {
-        return action.streamAffectedPaths()
-                .anyMatch(affected -> (path + "/").startsWith(affected.endsWith("/") ? affected : affected + "/"));
+        return action.streamAffectedPaths().anyMatch(tree -> isAtOrBelow(path, tree));
+    }
+
+    private static boolean isAtOrBelow(String path, String tree) {
+        return (path + "/").startsWith(tree.endsWith("/") ? tree : tree + "/");
     }
 
     /** Returns whether the record on the host is up to date. */
@@ -384,11 +422,7 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
      */
     private boolean hasRecordedVersionsAfter(RunPlan.Step step) {
         int first = step.barrier().orElse(step.index());
-        int last = plan.steps().stream()
-                .filter(other -> other.barrier().equals(Optional.of(first)))
-                .mapToInt(RunPlan.Step::index)
-                .max()
-                .orElse(first);
+        int last = lastStepByBarrier.getOrDefault(first, first);
         return log.state().finished().contains(step.index())
                 && (first == last || log.state().steps().keySet().stream().anyMatch(index -> index > last));
     }

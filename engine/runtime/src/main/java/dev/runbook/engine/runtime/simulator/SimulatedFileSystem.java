@@ -72,6 +72,9 @@ public final class SimulatedFileSystem {
 
     private int inodes;
 
+    /** The inodes that have ever had several names. Only these need a search through all entries. */
+    private final Set<Integer> linkedInodes = new HashSet<>();
+
     /** The user who runs the actions, and that user's umask. */
     private int user;
 
@@ -190,6 +193,7 @@ public final class SimulatedFileSystem {
 
     /** Gives an existing inode another name. */
     void putHardLink(String path, FileEntry entry) {
+        linkedInodes.add(entry.inode());
         entries.put(path, entry);
     }
 
@@ -199,10 +203,18 @@ public final class SimulatedFileSystem {
     }
 
     boolean hasSeveralNames(FileEntry entry) {
-        return entries.values().stream()
-                        .filter(other -> other.inode() == entry.inode())
-                        .count()
-                > 1;
+        return listLinkedNames(entry).size() > 1;
+    }
+
+    /** Returns the names of an inode, or an empty list if it has never had several. */
+    private List<String> listLinkedNames(FileEntry entry) {
+        if (!linkedInodes.contains(entry.inode())) {
+            return List.of();
+        }
+        return entries.entrySet().stream()
+                .filter(other -> other.getValue().inode() == entry.inode())
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /** Returns the SHA-256 of a file's content. */
@@ -301,8 +313,10 @@ public final class SimulatedFileSystem {
         if (before == null) {
             return createPreconditionFailedResult(path + " does not exist");
         }
-        entries.replaceAll((_, entry) ->
-                entry.inode() == before.inode() ? new FileEntry(entry.inode(), entry.content(), attributes) : entry);
+        var names = hasSeveralNames(before) ? listLinkedNames(before) : List.of(path);
+        for (var name : names) {
+            entries.computeIfPresent(name, (_, entry) -> new FileEntry(entry.inode(), entry.content(), attributes));
+        }
         return createSuccessResult();
     }
 

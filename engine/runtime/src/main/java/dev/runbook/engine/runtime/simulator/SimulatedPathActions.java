@@ -12,6 +12,7 @@ import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.action.WriteOptions;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.CommandText;
+import dev.runbook.api.model.FileMode;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.RequestedFileAttributes;
 import dev.runbook.api.model.SecretText;
@@ -510,7 +511,7 @@ final class SimulatedPathActions {
         if (!entry.isDirectory() && !after.isEquivalentTo(entry.attributes())) {
             mode &= ~(SETUID | ((mode & GROUP_EXECUTE) != 0 ? SimulatedFileSystem.SETGID : 0));
         }
-        var owned = new PathAttributes("%04o".formatted(mode), after.uid(), after.gid());
+        var owned = new PathAttributes(FileMode.format(mode), after.uid(), after.gid());
         var _ = tree.setAttributes(path, requested.applyTo(owned, entry.isDirectory()));
     }
 
