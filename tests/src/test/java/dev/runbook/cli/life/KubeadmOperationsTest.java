@@ -150,7 +150,7 @@ class KubeadmOperationsTest {
         // Routine commands must work with the new directory, and must keep the data that the revert needs.
         cluster.backUp(program, directory.resolve("later.db"), LoginAccount.ROOT);
         runOnHosts("runs", "clean", "--keep", "0", "-y").expect(ExitCode.DONE);
-        runOnHosts("doctor", "--duration=0s").expect(ExitCode.DONE);
+        awaitHealthyDiagnosis();
 
         program.run(cluster.argumentsForRun("revert", restored.runId())).expect(ExitCode.DONE);
 
@@ -388,6 +388,14 @@ class KubeadmOperationsTest {
         running.signal("KILL").awaitExitCode(CliRunner.TIMEOUT);
         assertThat(cluster.readiness()).doesNotContainValue("ok");
         return run;
+    }
+
+    /** On a busy machine, an API server can miss a deadline, and doctor rightly reports that for the next 10 s. */
+    private void awaitHealthyDiagnosis() {
+        Poller.pollUntil("a diagnosis without findings", POD_TIMEOUT, () -> {
+            var diagnosis = runOnHosts("doctor", "--duration=0s");
+            return diagnosis.exitCode() == ExitCode.DONE.number() ? "" : diagnosis.toString();
+        });
     }
 
     private CliResult runOnHosts(String... command) {
