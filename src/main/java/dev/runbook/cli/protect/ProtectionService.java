@@ -12,6 +12,7 @@ import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.formats.io.DurableFile;
 import dev.runbook.etcd.backup.BackupName;
 import dev.runbook.etcd.backup.catalog.BackupException;
+import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.cluster.lineage.CurrentCluster;
 import dev.runbook.etcd.history.protection.Duty;
 import dev.runbook.etcd.history.protection.ProtectionSettings;
@@ -70,6 +71,7 @@ final class ProtectionService implements ShippingLoop.Round, AutoCloseable {
     private volatile boolean isShipping;
     private volatile boolean hasCheckedLogins;
     private volatile boolean isStoreOfOtherKeys;
+    private boolean hasCheckedKeys;
     private String lastVerdict = "";
 
     ProtectionService(Terminal terminal, BackupStoreConnector stores, List<Path> inventories) throws IOException {
@@ -148,6 +150,11 @@ final class ProtectionService implements ShippingLoop.Round, AutoCloseable {
     private Optional<String> ship(LogShipper shipper) {
         String failure;
         try {
+            // The first verdict comes only after a round, which would already have written to the store.
+            if (!hasCheckedKeys) {
+                isStoreOfOtherKeys = readStatus().belongsToOtherKeys();
+                hasCheckedKeys = true;
+            }
             if (isStoreOfOtherKeys) {
                 throw new BackupException(
                         "the backups in the store are encrypted to other keys, or signed with another key",
@@ -159,6 +166,10 @@ final class ProtectionService implements ShippingLoop.Round, AutoCloseable {
                     e.report().describe() + "; " + String.join("; ", e.report().listChoices());
         } catch (BackupException e) {
             failure = e.getMessage() + "; " + e.hint();
+        } catch (BackupStoreException e) {
+            failure = e.getMessage() + "; " + e.hint();
+        } catch (IOException e) {
+            failure = String.valueOf(e.getMessage());
         }
         if (workers.record(Task.SHIPPING, Optional.of(failure))) {
             terminal.printNote("warning: nothing is being shipped: " + failure);

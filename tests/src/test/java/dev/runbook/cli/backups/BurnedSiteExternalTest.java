@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliRunner;
+import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.cli.testing.OperatorShell;
@@ -132,15 +133,53 @@ class BurnedSiteExternalTest {
         assertThat(lost).allMatch(time -> time >= end);
         System.out.println("lost " + lost.size() + " of " + acknowledged.size() + " writes, from the last "
                 + (lost.isEmpty() ? 0 : Collections.max(lost) - Collections.min(lost)) + " ms");
+
+        assertServiceWithOtherSignerWritesNothing(
+                cluster, store, age.getPublic().toString());
+    }
+
+    /** A backup or a piece with its signature would make {@code latest} fail for the owner of the store. */
+    private void assertServiceWithOtherSignerWritesNothing(ControlPlane cluster, String store, String recipient)
+            throws IOException, InterruptedException {
+        var other = SigningKey.create(Files.createDirectory(directory.resolve("other")));
+        var settings = Files.writeString(directory.resolve("other.yml"), """
+            all:
+              vars:
+                runbook_protect: {store: %s, encrypt_to: [%s], sign_with: %s, signed_by: '%s'}
+            """.formatted(
+                        store,
+                        recipient,
+                        other.privateKey(),
+                        Files.readString(other.publicKey()).strip()));
+        var arguments = new ArrayList<>(List.of("protect", "--foreground", "-i", settings.toString()));
+        arguments.addAll(cluster.connectionArguments(LoginAccount.ROOT));
+        var before = listObjects(store);
+
+        var service = new CliRunner(directory.resolve("service")).start(arguments);
+        try {
+            service.awaitLine(TIMEOUT, "nothing is being shipped", "signed with another key");
+            service.awaitLine(TIMEOUT, "prod: at risk");
+        } finally {
+            service.signal("KILL").awaitResult(TIMEOUT);
+        }
+
+        assertThat(listObjects(store)).isEqualTo(before);
+    }
+
+    /** Lists the files of a store, oldest first. */
+    private static List<String> listObjects(String store) throws IOException {
+        try (var files = Files.walk(Path.of(store))) {
+            return files.filter(Files::isRegularFile)
+                    .sorted(Comparator.comparingLong(file -> file.toFile().lastModified()))
+                    .map(Path::toString)
+                    .toList();
+        }
     }
 
     /** Requires that a backup other than the first has all parts, and that a piece is newer than every part. */
     private static String describeMissingObjects(String store) {
-        try (var files = Files.walk(Path.of(store))) {
-            var names = files.filter(Files::isRegularFile)
-                    .sorted(Comparator.comparingLong(file -> file.toFile().lastModified()))
-                    .map(Path::toString)
-                    .toList();
+        try {
+            var names = listObjects(store);
             return names.stream().filter(name -> name.endsWith(".json")).count() >= 8
                             && names.getLast().contains("/log/")
                     ? ""
