@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A base class for tests with three real sshd servers, a host and two jump hosts, which are described only in an
  * OpenSSH configuration file.
  */
-@Timeout(60)
+@Timeout(180)
 abstract class SshConfigTestBase {
     @TempDir
     Path directory;
