@@ -121,6 +121,14 @@ clean_runs() {
     "$runbook" runs | awk '$2 == "succeeded" { print $1 }' | xargs -r "$runbook" runs clean --older-than 0s --known-hosts "$fleet/known_hosts" -y >/dev/null
 }
 
+# Creates $work/age.key and $work/signing.key, and sets $recipient to the public age key.
+create_backup_keys() {
+    age-keygen -o "$work/age.key" 2>/dev/null
+    # shellcheck disable=SC2034 # read by the scripts that source this file
+    recipient=$(age-keygen -y "$work/age.key")
+    ssh-keygen -q -t ed25519 -N '' -f "$work/signing.key"
+}
+
 begin_writes() { # writes-per-second
     # Run the writer in a node's network namespace, so that it cannot reach anything after the test cluster is removed.
     # shellcheck disable=SC2086 # word splitting is intended
@@ -136,14 +144,15 @@ end_writes() {
     writer=''
 }
 
-# time_command TITLE COMMAND...: prints the duration of a command. If RUNBOOK_LOG is set, appends the output to that
-# file.
+# time_command TITLE COMMAND...: prints the duration of a command, and sets $elapsed to its milliseconds. If RUNBOOK_LOG is
+# set, appends the output to that file.
 time_command() {
     title=$1$title_suffix started=$(date +%s%3N) status=0
     shift
     "$@" >"$work/output" 2>&1 || status=$?
-    echo "== $title: $(($(date +%s%3N) - started)) ms" | cat "$work/output" - >>"${RUNBOOK_LOG:-/dev/null}"
+    elapsed=$(($(date +%s%3N) - started))
+    echo "== $title: $elapsed ms" | cat "$work/output" - >>"${RUNBOOK_LOG:-/dev/null}"
     [ $status = 0 ] || tail -n 40 "$work/output"
-    echo "== $title: $(($(date +%s%3N) - started)) ms"
+    echo "== $title: $elapsed ms"
     return $status
 }

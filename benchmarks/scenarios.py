@@ -5,17 +5,14 @@ import json
 import os
 import shutil
 import subprocess
-from pathlib import Path
 
-from measure import ROOT, RUNBOOK, Tool
+from measure import RUNBOOK, Tool
 
 VERSIONS = [
     [RUNBOOK, "--version"],
     ["ansible", "--version"],
     ["dpkg-query", "-W", "ansible-mitogen"],
     ["ssh", "-V"],
-    ["etcdutl", "version"],
-    ["etcdctl", "version"],
 ]
 
 
@@ -26,8 +23,8 @@ def versions():
         yield (result.stdout or result.stderr).split("\n")[0].replace("\t", " ") if result else f"no {command[0]}"
 
 
-def runbook_tool(bench, *words, name="runbook"):
-    return Tool(name, [RUNBOOK, *map(str, words)], {"RUNBOOK_STATE": str(bench.directory / "state")})
+def runbook_tool(bench, *words):
+    return Tool("runbook", [RUNBOOK, *map(str, words)], {"RUNBOOK_STATE": str(bench.directory / "state")})
 
 
 def ansible(bench, hosts):
@@ -122,38 +119,3 @@ def bulk(bench):
     work = f"{bench.options.size} MiB to 3 nodes"
     on_nodes(bench, work, 3, tools, "copy", lambda path: filecmp.cmp(source, path, shallow=False))
     source.unlink()
-
-
-def start(bench):
-    """Measures short commands, whose duration is dominated by startup time."""
-
-    def compare(work, tools, expected):
-        bench.compare(work, "", tools, lambda output: "" if expected in output else f"output does not contain {expected}")
-
-    saved = bench.directory / "simulated.db"
-    simulated = ROOT / "inventory/simulated.yml"
-    restore = ROOT / "runbooks/restore.yml"
-    backup = runbook_tool(bench, "apply", ROOT / "runbooks/backup.yml", "-i", simulated, "-e", f"to={saved}", "--yes")
-    subprocess.run(backup.command, check=True, capture_output=True, env=os.environ | backup.environment)
-    compare("--version", [runbook_tool(bench, "--version")], "runbook")
-    compare("validate restore.yml", [runbook_tool(bench, "validate", restore, "-i", simulated)], "no problem")
-    compare("plan restore.yml, simulated", [runbook_tool(bench, "plan", restore, "-i", simulated, "-e", f"snapshot={saved}")], "Plan")
-    if bench.options.inventory:
-        keys = ["--known-hosts", bench.options.known_hosts.resolve()] if bench.options.known_hosts else []
-        words = "plan", ROOT / "runbooks/backup.yml", "-i", bench.options.inventory.resolve(), *keys, "-e", "to=real.db"
-        compare("plan backup.yml", [runbook_tool(bench, *words)], "Plan")
-
-
-def snapshot(bench):
-    """Measures `snapshot status` on a snapshot saved by etcd on a node."""
-    bench.nodes.start(1)
-    file = bench.nodes.data(0) / "snapshot.db"
-    hash_of_all = bench.nodes.run(0, Path(__file__).with_name("make-snapshot.py"), str(bench.options.size)).split(",")[0]
-    tools = [
-        runbook_tool(bench, "snapshot", "status", file),
-        runbook_tool(bench, "snapshot", "status", "--skip-hash-check", file, name="runbook --skip-hash-check"),
-        *(Tool(name, [name, "snapshot", "status", str(file)]) for name in ("etcdutl", "etcdctl") if shutil.which(name)),
-    ]
-    work = f"snapshot status, {file.stat().st_size >> 20} MiB"
-    bench.compare(work, "", tools, lambda output: "" if hash_of_all in output else "hash mismatch")
-    file.unlink()
