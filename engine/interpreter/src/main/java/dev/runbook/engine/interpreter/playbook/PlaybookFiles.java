@@ -60,6 +60,9 @@ public final class PlaybookFiles {
             "all_inventory, *groups_inventory, *all_plugins_inventory, *all_plugins_play, *groups_plugins_inventory, *groups_plugins_play",
             "defaults.vars_plugins_enabled",
             "(ansible\\.builtin\\.)?host_group_vars",
+            // A resume in another environment would lack this setting, and show what it has hidden.
+            "defaults.no_log",
+            "(?i)false|no|off|0|",
             "tags.run",
             "|all",
             "tags.skip",

@@ -20,7 +20,7 @@ record TaskSummary(Task task, String name, Optional<TaskOrigin.Play> play, List<
     /** Evaluates the name once for all hosts, as Ansible does. */
     static TaskSummary of(TaskScope firstHost, Optional<TaskOrigin.Play> play, List<TaskRun> runs) {
         var task = firstHost.task();
-        boolean mayBePrivate = task.findInherited("no_log").isPresent() || firstHost.mayHaveFlag("no_log", true);
+        boolean mayBePrivate = task.findInherited("no_log").isPresent();
         return new TaskSummary(
                 task, mayBePrivate ? task.describe() : new TaskLoop(firstHost).describeTask(), play, runs);
     }

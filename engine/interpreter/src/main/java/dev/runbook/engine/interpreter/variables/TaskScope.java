@@ -789,13 +789,7 @@ public final class TaskScope {
 
     public Optional<Boolean> findFlag(String key) {
         return findKeyword(key)
-                .map(value -> toFlag(value, task.findInherited(key).orElseThrow(), key))
-                .or(() -> findDefaultFlag(key));
-    }
-
-    /** Returns the value that a setting of Ansible gives to a keyword. */
-    private Optional<Boolean> findDefaultFlag(String key) {
-        return key.equals("no_log") ? sources.files().findFlag(key) : Optional.empty();
+                .map(value -> toFlag(value, task.findInherited(key).orElseThrow(), key));
     }
 
     static boolean toFlag(Object value, YamlValue written, String key) {
@@ -821,7 +815,7 @@ public final class TaskScope {
 
     /** Returns whether a keyword has the given value, or has a value that a forecast does not know. */
     public boolean mayHaveFlag(String key, boolean value) {
-        if (task.findInherited(key).isEmpty() && findDefaultFlag(key).isEmpty()) {
+        if (task.findInherited(key).isEmpty()) {
             return false;
         }
         try {
