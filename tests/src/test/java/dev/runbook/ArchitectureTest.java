@@ -95,6 +95,7 @@ class ArchitectureTest {
             "PlayReader.java: file",
             "PlayRun.java: gather_facts",
             "PlaybookFiles.java: replace",
+            "PlaybookRun.java: user",
             "LoopSyntax.java: pause",
             "TaskLoop.java: pause",
             "TaskScope.java: gather_facts");
