@@ -47,7 +47,7 @@ class ResultFieldsTest extends LocalShellsTestBase {
             """);
 
         assertThat(result.outcome()).isNotInstanceOf(RunOutcome.SuccessOutcome.class);
-        assertThat(result.outcome().toString()).contains("Ansible has other words");
+        assertThat(result.outcome().toString()).contains("Ansible's message differs");
         assertThat(messages).doesNotContain("a: continued");
     }
 

@@ -138,7 +138,7 @@ class BurnedSiteExternalTest {
                 cluster, store, age.getPublic().toString());
     }
 
-    /** A backup or a piece with its signature would make {@code latest} fail for the owner of the store. */
+    /** If a service with another signing key wrote to the store, the owner could no longer restore {@code latest}. */
     private void assertServiceWithOtherSignerWritesNothing(ControlPlane cluster, String store, String recipient)
             throws IOException, InterruptedException {
         var other = SigningKey.create(Files.createDirectory(directory.resolve("other")));

@@ -390,7 +390,7 @@ class KubeadmOperationsTest {
         return run;
     }
 
-    /** On a busy machine, an API server can miss a deadline, and doctor rightly reports that for the next 10 s. */
+    /** Retries, because doctor reports a timed-out leader election request for 10 s, and a busy machine can cause one. */
     private void awaitHealthyDiagnosis() {
         Poller.pollUntil("a diagnosis without findings", POD_TIMEOUT, () -> {
             var diagnosis = runOnHosts("doctor", "--duration=0s");

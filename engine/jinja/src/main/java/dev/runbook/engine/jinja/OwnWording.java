@@ -19,7 +19,7 @@ public final class OwnWording {
     private static final Set<String> SEARCHES =
             Members.parseNames("match search regex regex_search regex_findall startswith endswith find rfind");
 
-    /** The operations whose text includes the parts of their input. */
+    /** The operations whose result contains the text of their operands. */
     private static final Set<String> CONVERSIONS =
             Members.parseNames("~ join string lower upper to_json to_nice_json to_yaml to_nice_yaml");
 
@@ -73,7 +73,7 @@ public final class OwnWording {
                 JinjaException.Kind.UNSUPPORTED,
                 Problem.onCommandLine(
                         "ansible-construct",
-                        "the message of this failure lacks the text, but Ansible has other words and may have it",
+                        "the text is not in this error message, but Ansible's message differs and may contain it",
                         "test `failed`, `rc`, `stderr` or `status` instead"));
     }
 }

@@ -472,7 +472,7 @@ final class ItemRun {
     private void printMessage(ModuleCall.Message message) {
         new ItemWriter(this).writeMessage(secrecy.hasPrivateInput() ? MessageText.HIDDEN : message.text());
         var fields = TaskResults.create(Map.of(message.field(), message.value()));
-        // The printed variable may have the name of this field.
+        // `debug: {var: failed}` must not make the task fail.
         fields.put("failed", false);
         var judge = new ItemJudge(this);
         if (judge.mustSeeResult()) {

@@ -171,7 +171,7 @@ public record TaskLoop(TaskScope scope) {
                 .map(value -> findPlainText(value).orElse(value instanceof Scalar source ? source.text() : ""));
     }
 
-    /** Refuses a label that is undefined. A label that needs a pending result is not worth a stage. */
+    /** Refuses an undefined label. Skips a label that depends on a task that has not run yet. */
     public void requireDefinedLabel() {
         var label = findControl("label").orElseThrow();
         if (scope.sources.privacy().track(() -> scope.withoutRunTimeLookups().evaluate(label))

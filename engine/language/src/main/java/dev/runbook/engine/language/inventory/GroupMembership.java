@@ -5,7 +5,7 @@ import java.util.List;
 
 /** A host that a playbook adds to groups. The host and the groups may be new. Each group becomes a child of all {@code parents}. */
 public record GroupMembership(String host, List<String> groups, List<String> parents, SourcePosition position) {
-    /** Returns false for {@code group_by}, which names parents. It leaves the implicit localhost outside {@code all}. */
+    /** Returns whether the host joins {@code all}, as with {@code add_host}. {@code group_by} only adds it to a group. */
     public boolean declaresHost() {
         return parents.isEmpty();
     }

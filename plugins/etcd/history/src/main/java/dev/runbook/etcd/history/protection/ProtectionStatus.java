@@ -116,7 +116,7 @@ public record ProtectionStatus(RecoverablePoints points, ProtectionVerdict verdi
 
     /** Returns whether the service with these settings may take backups, prune and record findings. */
     public boolean allowsDuties(boolean isShipping, Instant now) {
-        // The period does not show the log that continues a backup with another signer.
+        // The recoverable period omits log that follows an untrusted backup, so look at the last piece instead.
         boolean hasOtherShipper = hasNewestBackupOfOtherKeys()
                 && !ProtectionVerdict.isOlder(
                         points.findLastPiece().map(LogPiece::time), StoreSummary.MAX_SHIPPING_PAUSE, now);

@@ -99,14 +99,14 @@ public record StoreSummary(
                                                 Optional.of(object.modified()), Duration.ofMinutes(1), now))));
     }
 
-    /** Returns the start of the part of the period whose backup and log the service reads back completely every hour. */
+    /** Returns the time of the newest usable backup. The service verifies that backup and the later log every hour. */
     public Optional<Instant> findVerifiedStart() {
         return period.flatMap(_ -> base)
                 .flatMap(Backup::findSnapshotManifest)
                 .map(manifest -> manifest.taken().truncatedTo(ChronoUnit.SECONDS));
     }
 
-    /** Returns whether the base has the recovery key, and a key that the settings lack in place of one that they declare. */
+    /** Returns whether the newest usable backup is encrypted to our recovery key, but to the key of another service. */
     boolean hasBaseOfOtherService(ProtectionSettings settings) {
         var own = settings.list(Setting.ENCRYPT_TO);
         var keys = base.map(StoreSummary::listRecipients).orElse(Set.of());

@@ -13,7 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests what the audit and the verdict know about the log from before the newest backup. */
+/** Tests how the audit checks, and the verdict reports, the log that is older than the newest backup. */
 class EarlierLogTest {
     private final ProtectedStore site = new ProtectedStore();
 
@@ -27,7 +27,7 @@ class EarlierLogTest {
         return pieces;
     }
 
-    /** Makes the pieces so far those of earlier points, and lets them age. */
+    /** Makes the existing pieces of the log older than the newest backup, and too old to count as recently written. */
     private void backUpAndWait() throws IOException {
         site.backUp();
         site.ship(StoredLog.AUDIT_INTERVAL.multipliedBy(3), new byte[] {1});

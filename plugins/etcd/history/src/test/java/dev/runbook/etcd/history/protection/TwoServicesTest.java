@@ -55,7 +55,7 @@ class TwoServicesTest {
             return read().verdict().risk().map(ProtectionVerdict.Risk::cause);
         }
 
-        /** Returns the backup with which a restore begins, given the recovery file of this service. */
+        /** Returns the backup that a restore would use with the recovery file of this service. */
         Backup findLatest() throws IOException {
             var bases = new BackupFinder(open(), SideEvidence.NONE).findBases();
             return bases.backup();

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** An unreadable piece of the log is marked as damaged, so only an answer about that object may count as unreadable. */
+/** Tests that a lost connection is not reported as an unreadable object, which the audit would mark as damaged. */
 class SftpConnectionTest {
     private static FailureKind classifyRead(SFTPException failure) {
         return SftpConnection.translateError("cannot read", failure)

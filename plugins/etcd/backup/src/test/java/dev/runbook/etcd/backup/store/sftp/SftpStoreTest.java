@@ -135,7 +135,7 @@ class SftpStoreTest extends StoreContractTest {
             ProcessHandle.of(Long.parseLong(Files.readString(pid).strip()))
                     .orElseThrow()
                     .destroyForcibly();
-            // A request that crosses the end of the channel waits for its timeout.
+            // A request that is sent while the channel closes would wait for its timeout.
             var _ = canList(store);
 
             dev.runbook.engine.transport.shell.TestWaits.waitUntil(() -> canList(store));
